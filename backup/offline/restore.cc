@@ -26,6 +26,10 @@ Result<Plan> MakePlan(const RestoreOptions& options) {
   if ((options.bump_revision > 0) != options.mark_compacted) {
     return Error{Code::kInvalidArgument, "--mark-compacted required if --revision-bump > 0"};
   }
+  if (options.allow_incomplete && !options.mark_compacted) {
+    return Error{Code::kInvalidArgument,
+                 "--allow-incomplete needs --bump-revision and --mark-compacted"};
+  }
   const auto urls = TRY(server::membership::ParseInitialCluster(options.initial_cluster));
   const auto advertised = TRY(server::membership::ParseUrls(options.initial_advertise_peer_urls));
   TRY(server::membership::CheckInitialCluster(urls, options.initial_cluster, options.name,
@@ -126,6 +130,11 @@ Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
   const Restored& restored = plan.restored;
   TRY(CheckDirectories(disk, restored));
   if (!options.skip_hash_check) TRY(CheckDigest(disk, path));
+  plan.restored.completeness = TRY(CheckCompleteness(disk, path, options.expected));
+  if (const auto& defect = restored.completeness.defect; defect && !options.allow_incomplete) {
+    return Error{Code::kDataLoss, "the snapshot is incomplete: " + *defect +
+                                      " (a restore with --allow-incomplete recovers what is left)"};
+  }
   const std::string building =
       io::JoinPath(restored.data_directory, server::snapshot::kRestoringMemberName);
   const Status built = BuildMember(disk, path, options, plan, building);

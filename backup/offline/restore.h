@@ -7,7 +7,7 @@
 //
 // The directory is built as member.restoring, and renamed when it is complete and synced. So an
 // interrupted restore can simply be run again. Unlike etcdutl, this restore removes an old NOSPACE
-// alarm, which would block every write to the new cluster.
+// alarm, which would block every write to the new cluster, and refuses an incomplete snapshot.
 //
 // Errors: kInvalidArgument for the flags, kFailedPrecondition for existing directories, kDataLoss
 //   for the file. The texts are etcdutl's.
@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/offline/completeness.h"
 #include "backup/offline/later_history.h"
 #include "foundation/io/disk.h"
 #include "server/membership/member.h"
@@ -41,8 +42,12 @@ struct RestoreOptions {
   bool mark_compacted = false;      // ends watches of older revisions with an error
   LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
   // The file may be moved into the data directory instead of being copied. It must be on the same
-  // file system, and known to be sound, because most of it is then not read.
+  // file system, and known to be sound, because its rows are then not copied.
   bool may_move_file = false;
+  ExpectedContent expected;
+  // Restores what is left of an incomplete snapshot. Needs mark_compacted, so that no watch and no
+  // later backup meets the gaps.
+  bool allow_incomplete = false;
 };
 
 struct Restored {
@@ -53,6 +58,7 @@ struct Restored {
   std::vector<server::membership::Member> members;  // by id
   std::int64_t revision = 0;                        // the last change in the file
   std::int64_t revision_bumped = 0;                 // after bump_revision; 0: not bumped
+  Completeness completeness;                        // a defect only with allow_incomplete
 };
 
 Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,

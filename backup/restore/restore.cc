@@ -5,6 +5,7 @@
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/inventory.h"
 #include "backup/restore/disk_space.h"
+#include "foundation/base/etcd_errors.h"
 
 namespace quorate::backup::restore {
 namespace {
@@ -24,18 +25,27 @@ void Attribute(const Error& error, snapshot::Stage& stage) {
 
 // Fetch has checked the file's SHA-256. A plain file may have got that from Fetch itself, so only
 // the copying of its rows can show that it is sound.
-Result<offline::Restored> RestoreFetched(const snapshot::Entry& entry, io::Disk& disk,
+Result<offline::Restored> RestoreFetched(const objectstore::ObjectStore& store,
+                                         const snapshot::Entry& entry, io::Disk& disk,
                                          const std::string& path, offline::RestoreOptions options) {
   options.skip_hash_check = true;
   options.may_move_file = !entry.plain;
-  return offline::RestoreSnapshot(disk, path, options);
+  options.expected = entry.manifest.content();
+  auto restored = offline::RestoreSnapshot(disk, path, options);
+  // With an archive, the damage may be a segment's.
+  if (restored.ok() || restored.error().code != Code::kDataLoss || options.later != nullptr)
+    return restored;
+  return DamagedBackup(store, entry, restored.error().message);
 }
 
 // Compares the file's HashKV with the member's hash for the same compact revision, if there is one.
 Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store,
                                                  const snapshot::Entry& entry, io::Disk& disk,
                                                  const std::string& database) {
-  const auto file = TRY(offline::HashKvOfFile(disk, database, Revision{entry.manifest.revision}));
+  auto hashed = offline::HashKvOfFile(disk, database, Revision{entry.manifest.revision});
+  // The cluster may have been compacted beyond the revision before it made the snapshot.
+  if (!hashed.ok() && hashed.error() == errors::Compacted()) return std::optional<std::uint32_t>();
+  const auto file = TRY(std::move(hashed));
   for (const auto& noted : entry.manifest.hashes) {
     if (noted.compact_revision != file.compact_revision) continue;
     if (noted.hash == file.hash) return std::optional<std::uint32_t>(file.hash);
@@ -54,10 +64,11 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
   offline::RestoreOptions options;
   options.later = later;
   options.data_directory = io::JoinPath(folder, "data");
-  const auto restored = TRY(RestoreFetched(entry, disk, snapshot, options));
+  const auto restored = TRY(RestoreFetched(store, entry, disk, snapshot, options));
   VerifyResult result;
   result.restored = true;
   result.revision = restored.revision;
+  if (restored.completeness.key_count_compared) result.key_count = entry.manifest.key_count;
   const std::string database = io::JoinPath(restored.data_directory, "member/snap/db");
   result.content_hash = TRY(offline::ContentHashOfFile(disk, database));
   if (later != nullptr) {
@@ -111,12 +122,9 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   TRY(CheckDiskSpace(disk, directory, entry));
   TRY(snapshot::Fetch(store, entry, disk, snapshot, watcher, stage));
   stage = snapshot::Stage::kDisk;
-  auto restored = RestoreFetched(entry, disk, snapshot, options);
+  auto restored = RestoreFetched(store, entry, disk, snapshot, options);
   if (!restored.ok()) Attribute(restored.error(), stage);
   const Status removed = io::RemoveTree(disk, snapshot);
-  if (!restored.ok() && entry.plain && restored.error().code == Code::kDataLoss) {
-    return DamagedBackup(store, entry, restored.error().message);
-  }
   if (!restored.ok()) return std::move(restored).error();
   TRY(Status(removed));
   TRY(disk.SyncDirectory(directory));

@@ -3,7 +3,7 @@
 // Restore downloads the snapshot into the data directory itself, builds the new member there and
 // removes the snapshot. It may be interrupted at any moment and run again. Verify does the same in
 // a scratch directory. It then compares what was restored with what the member told when the backup
-// was made: HashKV, and the leases, users, roles and alarms of the manifest's inventory.
+// was made: the key count, HashKV, and the inventory of leases, users, roles and alarms.
 #pragma once
 
 #include <optional>
@@ -38,6 +38,7 @@ struct VerifyResult {
   // The last revision that was restored, or that a snapshot file has; 0: nothing was restored.
   std::int64_t revision = 0;
   std::optional<std::uint32_t> hash;  // HashKV at the backup's revision, if it could be compared
+  std::optional<std::int64_t> key_count;  // the same for the number of keys
   // Parts of the inventory that match, such as ("leases", 3); empty: the manifest has none.
   std::vector<std::pair<std::string, std::uint64_t>> same;
   // HashKV at the last revision of `later`, computed from what was restored.

@@ -35,6 +35,12 @@ void ReadHashes(const Json& hashes, Manifest& manifest) {
   }
 }
 
+void ReadKeyCount(const Json& json, Manifest& manifest) {
+  if (const auto count = json.find("keyCount"); count != json.end()) {
+    manifest.key_count = count->get_ref<const Json::number_integer_t&>();
+  }
+}
+
 // An id that is not one is left out, as if the member had not told it.
 std::vector<std::uint64_t> ReadIds(const Json& texts) {
   std::vector<std::uint64_t> ids;
@@ -101,6 +107,7 @@ Manifest FromJson(const Json& json) {
   if (json.at("format") == kFormat) {
     manifest.database_sha256 = snapshot.at("databaseSha256").get<std::string>();
     ReadHashes(PartOf(snapshot, "hashKV", nothing), manifest);
+    ReadKeyCount(snapshot, manifest);
     ReadInventory(PartOf(snapshot, "inventory", nothing), manifest.inventory);
   } else {
     const Json& encryption = json.at("encryption");
@@ -175,6 +182,7 @@ Json OpenPart(const Manifest& manifest) {
   snapshot["storageVersion"] = manifest.storage_version;
   if (!manifest.encrypted()) {
     snapshot["hashKV"] = HashesOf(manifest);
+    if (manifest.key_count) snapshot["keyCount"] = *manifest.key_count;
     if (!manifest.inventory.empty()) snapshot["inventory"] = ToJson(manifest.inventory);
   } else {
     json["encryption"] = {{"cipher", kCipher}, {"key", manifest.key}, {"keyId", manifest.key_id}};
@@ -234,6 +242,7 @@ std::string SealManifest(Manifest manifest, const codec::SealKey& key) {
   const std::string text = ToJson(manifest);
   const std::string open(text, 0, text.rfind(kSealedLine));
   Json secret = {{"databaseSha256", manifest.database_sha256}, {"hashKV", HashesOf(manifest)}};
+  if (manifest.key_count) secret["keyCount"] = *manifest.key_count;
   if (!manifest.inventory.empty()) secret["inventory"] = ToJson(manifest.inventory);
   manifest.sealed = ToHex(std::string_view(codec::Seal(key, open, DumpJson(secret))));
   return ToJson(manifest);
@@ -258,6 +267,7 @@ Result<Manifest> OpenManifest(std::string_view text, const codec::SealKey& key) 
     const Json& json = *parsed;
     manifest.database_sha256 = json.at("databaseSha256").get<std::string>();
     ReadHashes(json.at("hashKV"), manifest);
+    ReadKeyCount(json, manifest);
     const Json nothing = Json::object();
     ReadInventory(PartOf(json, "inventory", nothing), manifest.inventory);
   } catch (const Json::exception& problem) {

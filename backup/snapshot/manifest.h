@@ -11,11 +11,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "backup/codec/seal.h"
+#include "backup/offline/completeness.h"
 #include "backup/offline/inventory.h"
 #include "foundation/base/result.h"
 
@@ -53,6 +55,8 @@ struct Manifest {
   std::string sha256;              // of the stored object, hexadecimal
   std::string database_sha256;     // of the database inside, hexadecimal; sealed
   std::vector<MemberHash> hashes;  // at `revision`; empty if the member returned none; sealed
+  // At `revision`, from the member's key index. Absent before 0.4.0, or if it told none; sealed.
+  std::optional<std::int64_t> key_count;
   // Leases, users, roles and alarms. Empty in older backups, or if the member told none; sealed.
   offline::Inventory inventory;
   // The cluster was about to return to an earlier state when the backup was made: what a restore of
@@ -65,6 +69,7 @@ struct Manifest {
   std::string sealed;  // the sealed part, hexadecimal
 
   bool encrypted() const { return !key_id.empty(); }
+  offline::ExpectedContent content() const { return {revision, key_count}; }
   bool operator==(const Manifest&) const = default;
 };
 

@@ -54,6 +54,28 @@ void NoteHash(etcdclient::Client& client, const std::string& endpoint, Manifest&
   }
 }
 
+// Quorate and etcd answer a count from the key index, without reading a row. nullopt: the member
+// refused, for example because the revision has just been compacted.
+std::optional<std::int64_t> CountKeys(etcdclient::Client& client, const std::string& endpoint,
+                                      std::int64_t revision) {
+  etcdserverpb::RangeRequest request;
+  request.set_key(std::string(1, '\0'));
+  request.set_range_end(std::string(1, '\0'));
+  request.set_revision(revision);
+  request.set_count_only(true);
+  request.set_serializable(true);
+  const auto response = client.Range(request, {.endpoint = endpoint, .one_round = true});
+  if (!response.ok()) return std::nullopt;
+  return response->count();
+}
+
+Error IncompleteSnapshot(const Manifest& manifest, const std::string& defect) {
+  return {Code::kFailedPrecondition,
+          "member " + (manifest.member.empty() ? manifest.member_id : manifest.member) +
+              " sent an incomplete snapshot, so nothing was stored: " + defect +
+              "; take the backup from another member, and replace this one if it happens again"};
+}
+
 // Reads through the member, which first catches up with the leader, and returns its revision then;
 // nullopt: it did not catch up. The member does so before it looks at the rights of the user, so a
 // refusal is as good as an answer.
@@ -154,18 +176,22 @@ Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
   stage = Stage::kCluster;
   InventoryCollector questions(client, endpoint);
   questions.CollectBefore();
+  offline::StreamCompleteness completeness(manifest.content());
   auto summary = TRY(etcdclient::FetchSnapshot(
       client, endpoint, [&](std::string_view chunk, std::uint64_t remaining) -> Status {
         if (options.interrupted && options.interrupted()) {
           return Error{Code::kCancelled, "interrupted: nothing was stored"};
         }
         questions.CollectAfter();
+        if (Status read = completeness.Write(chunk); !read.ok()) return read;
         done += chunk.size();
         watcher(done, done + remaining);
         Status written = ahead.Write(chunk);
         if (!written.ok()) stage = Stage::kStore;
         return written;
       }));
+  if (const auto defect = completeness.Finish().defect)
+    return IncompleteSnapshot(manifest, *defect);
   stage = Stage::kStore;
   TRY(ahead.Finish());
   TRY(compressor.Finish());
@@ -212,6 +238,7 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
   // revision, although the members or the store may have taken long to answer.
   now += std::chrono::duration_cast<system_clock::duration>(clock.Now() - begin);
   manifest.created = objectstore::FormatInstant(now);
+  manifest.key_count = CountKeys(client, source.endpoint, manifest.revision);
   NoteHash(client, source.endpoint, manifest);
   saved.location = FolderOf(manifest) + "/" + NameOf(manifest, now);
   const std::string object = saved.location + "/" + std::string(kSnapshotName);

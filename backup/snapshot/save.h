@@ -8,6 +8,9 @@
 // The member is also asked which leases, users, roles and alarms the snapshot must have
 // (backup/snapshot/inventory_collector.h). A refusal leaves that out of the manifest.
 //
+// A snapshot that lacks revisions, or disagrees with the member's key index, is not stored
+// (backup/offline/completeness.h).
+//
 // Credentials may allow nothing but writing. What they keep us from reading is not checked then.
 //
 // A member whose revision is lower than that of the cluster's newest backup is refused: it lags, or

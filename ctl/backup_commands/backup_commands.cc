@@ -91,6 +91,10 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
                 << output::FormatBytes(manifest.size_bytes) << " stored as "
                 << output::FormatBytes(manifest.stored_bytes) << ", read from "
                 << (manifest.member.empty() ? manifest.member_id : manifest.member) << "\n";
+  if (!manifest.key_count) {
+    session.err()
+        << "Warning: the member did not count its keys, so the backup has no key count to verify\n";
+  }
   if (manifest.encrypted()) session.out() << "Encrypted with key " << manifest.key << "\n";
   return run.Done(backup::snapshot::SuccessReport(
       saved->location, manifest, WarnOfEarlierCluster(session, **store, manifest)));

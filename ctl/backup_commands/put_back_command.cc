@@ -122,6 +122,12 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
   }();
   if (!fetched.ok()) return run.Failed(fetched.error());
   run.stage = Stage::kBackup;
+  // A key that the snapshot has lost would look like one that did not exist.
+  const auto checked = backup::offline::CheckCompleteness(session.disk(), snapshot.path(),
+                                                          source->entry.manifest.content());
+  if (!checked.ok()) return run.Failed(checked.error());
+  if (const auto& defect = checked->defect)
+    return run.Failed(backup::snapshot::DamagedBackup(store, source->entry, *defect));
   const auto past = backup::offline::PastKeys::Read(session.disk(), snapshot.path(), options.keys,
                                                     source->later.get());
   if (!past.ok()) return run.Failed(past.error());

@@ -20,6 +20,7 @@ std::string HowVerified(const Source& source, const backup::restore::VerifyResul
                                        : "SHA-256 matches";
   if (verified.restored) how += ", restored";
   if (!verified.same.empty()) how += " with the same " + backup::snapshot::ListOf(verified.same);
+  if (verified.key_count) how += ", key count " + std::to_string(*verified.key_count) + " matches";
   if (verified.later_hash.has_value()) {
     how += ", HashKV " + std::to_string(*verified.later_hash) + " at revision " +
            std::to_string(source.later->last());
@@ -134,7 +135,8 @@ cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
       std::string(kLocation) +
       "\n"
       "Downloads the backup, checks its checksums and restores it into a scratch directory. Then\n"
-      "compares HashKV, leases, users, roles and alarms with those of the cluster at backup time.\n"
+      "looks for missing revisions, and compares the key count, HashKV, leases, users, roles and\n"
+      "alarms with those of the cluster at backup time.\n"
       "With --revision or --time, restores to that point and prints its HashKV.";
   verify.run = [flags, target](cli::Session& s) { return VerifyBackup(s, *flags, *target); };
   return verify;

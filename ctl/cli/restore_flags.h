@@ -27,6 +27,8 @@ inline std::vector<Flag> RestoreFlags(backup::offline::RestoreOptions& options) 
        "increase the revision by this amount, so that caching clients resynchronize"},
       {backup_contract::kMarkCompactedFlag, &options.mark_compacted,
        "mark older revisions as compacted; required with --bump-revision"},
+      {"allow-incomplete", &options.allow_incomplete,
+       "restore a snapshot that has lost keys or revisions; needs --bump-revision"},
   };
 }
 
@@ -38,6 +40,8 @@ inline std::string Describe(const backup::offline::Restored& restored) {
   if (restored.revision_bumped > 0) {
     text += " raised to " + std::to_string(restored.revision_bumped);
   }
+  if (const auto& defect = restored.completeness.defect)
+    text += "; the snapshot is incomplete: " + *defect;
   return text;
 }
 

@@ -2,6 +2,7 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/offline/completeness.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/restore.h"
 #include "backup/offline/snapshot_status.h"
@@ -17,6 +18,13 @@
 
 namespace quorate::ctl::etcd_commands {
 namespace {
+
+Status RequireComplete(io::Disk& disk, const std::string& path) {
+  const auto checked = TRY(backup::offline::CheckCompleteness(disk, path, {}));
+  if (!checked.defect) return {};
+  return Error{Code::kDataLoss, "snapshot " + path + " is incomplete: " + *checked.defect +
+                                    "; take a snapshot of another member"};
+}
 
 // Writes to path + ".part". The file gets its name only when it is complete and synced.
 Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Client& client,
@@ -47,6 +55,8 @@ Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Cl
   }
   TRY(file->Sync());
   file.reset();
+  // An incomplete file is kept, because it may be all that a damaged member can still give.
+  TRY(RequireComplete(session.disk(), part));
   TRY(session.disk().Rename(part, path));
   TRY(session.disk().SyncDirectory(io::ParentOf(path)));
   return fetched;
@@ -80,6 +90,8 @@ cli::Exit StatusOf(cli::Session& session, const std::vector<std::string>& words)
   if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
   const auto status = backup::offline::ReadSnapshotStatus(session.disk(), words[0]);
   if (!status.ok()) return cli::Exit::Failed(status.error());
+  const Status complete = RequireComplete(session.disk(), words[0]);
+  if (!complete.ok()) return cli::Exit::Fail(cli::kExitError, complete.error().message);
   return session.Show(output::PrintSnapshotStatus(
       session.style(),
       {status->hash, status->revision, status->keys, status->size, status->version}));

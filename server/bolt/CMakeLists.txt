@@ -1,3 +1,3 @@
 quorate_library(bolt
-  SOURCES reader.cc writer.cc
+  SOURCES reader.cc stream_reader.cc writer.cc
   USES base io)

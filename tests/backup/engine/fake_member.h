@@ -36,7 +36,7 @@ class FakeMember final : public etcdclient::Client {
   Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite&,
                google::protobuf::MessageLite& response, const etcdclient::CallOptions&) override {
     if (std::string_view(method.path) == etcdclient::kRange.path && serves) {
-      revision += behind;
+      revision += std::exchange(behind, 0);
       return {};
     }
     if (std::string_view(method.path) != etcdclient::kStatus.path)

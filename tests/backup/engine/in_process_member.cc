@@ -102,7 +102,8 @@ class InProcessClient final : public etcdclient::Client {
       Fill(*status.mutable_header());
       status.set_raftappliedindex(member_.applier().position().index.value);
     } else if (path == etcdclient::kRange.path) {
-      Fill(*dynamic_cast<etcdserverpb::RangeResponse&>(response).mutable_header());
+      const auto& asked = dynamic_cast<const etcdserverpb::RangeRequest&>(request);
+      response.ParseFromString(TRY(member_.applier().reads().Range(asked, Term{kTermOfTest})));
     } else if (path == etcdclient::kHashKv.path) {
       const auto& asked = dynamic_cast<const etcdserverpb::HashKVRequest&>(request);
       auto& answer = dynamic_cast<etcdserverpb::HashKVResponse&>(response);

@@ -1,11 +1,13 @@
-// A test restore has the cluster's leases, users, roles and alarms. Activity during the backup is
-// never mistaken for damage.
+// A test restore has the cluster's keys, leases, users, roles and alarms. Activity during the
+// backup is never mistaken for damage.
 #include <gmock/gmock.h>
 
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "backup/objectstore/directory_store.h"
+#include "backup/offline/live_keys.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/inventory_collector.h"
 #include "backup/snapshot/save.h"
@@ -14,6 +16,7 @@
 #include "foundation/base/signature.h"
 #include "server/bolt/reader.h"
 #include "server/bolt/writer.h"
+#include "server/mvcc/revision_id.h"
 #include "tests/backup/engine/fake_member.h"
 #include "tests/backup/engine/in_process_member.h"
 #include "tests/backup/engine/no_progress.h"
@@ -322,6 +325,142 @@ TEST_F(InventoryTest, AnOlderManifestIsVerifiedAsBefore) {
   ASSERT_TRUE(verified.ok()) << verified.error().message;
   EXPECT_TRUE(verified->hash.has_value());
   EXPECT_TRUE(verified->same.empty());
+}
+
+// Regression: a member's scan skipped rows. HashKV skipped the same ones, so the backup was stored,
+// passed its verification, and restored half of the keys.
+class IncompleteSnapshotTest : public InventoryTest {
+ protected:
+  // Revision 2 puts k, 3 to 6 put a, b, c and a, 7 deletes b and c, and 8 puts d.
+  IncompleteSnapshotTest() {
+    for (const char* key : {"a", "b", "c", "a"}) Put(key);
+    etcdserverpb::DeleteRangeRequest deletion;
+    deletion.set_key("b");
+    deletion.set_range_end("d");
+    member_.Apply(RequestField::kDeleteRange, deletion);
+    Put("d");
+  }
+
+  void Compact(std::int64_t revision) {
+    etcdserverpb::CompactionRequest request;
+    request.set_revision(revision);
+    EXPECT_EQ(member_.Apply(RequestField::kCompaction, request), "ok");
+    member_.Maintain(1000);
+  }
+  std::string Lacking(std::int64_t revision, std::int64_t sub = 0) {
+    const server::mvcc::RowName row({Revision{revision}, sub}, /*tombstone=*/revision == 7);
+    return Without(member_.Snapshot(), "key", std::string(row.text()));
+  }
+  std::string SaveError(const std::string& file) {
+    client_.snapshot = [file] { return file; };
+    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore, stage_);
+    if (saved.ok()) return "";
+    EXPECT_EQ(snapshot::ReasonOf(stage_, saved.error().code), "ClusterFailed");
+    EXPECT_FALSE(snapshot::Find(store_, "latest").ok());
+    return saved.error().message;
+  }
+  snapshot::Entry StoreFile(const std::string& file) {
+    EXPECT_TRUE(store_.Put("old.db", file).ok());
+    return snapshot::Find(store_, "old.db").value();
+  }
+  std::string VerifyError(const snapshot::Entry& entry) {
+    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+    if (verified.ok()) return "";
+    EXPECT_EQ(snapshot::ReasonOf(stage_, verified.error().code), "BackupDamaged");
+    return verified.error().message;
+  }
+};
+
+TEST_F(IncompleteSnapshotTest, SaveStoresNothingWhicheverRowIsMissing) {
+  for (const int revision : {2, 3, 4, 5, 6, 8}) {
+    EXPECT_THAT(SaveError(Lacking(revision)),
+                HasSubstr("revision " + std::to_string(revision) + " is missing"));
+  }
+  EXPECT_THAT(SaveError(Lacking(7, 0)), HasSubstr("changes of revision 7 are missing"));
+  EXPECT_THAT(SaveError(Lacking(7, 1)), HasSubstr("it has 4 keys"));
+  Compact(8);
+  EXPECT_THAT(SaveError(Lacking(2)),
+              HasSubstr("it has 2 keys at revision 8 where the member's key index had 3"));
+}
+
+TEST_F(IncompleteSnapshotTest, VerifyComparesTheRecordedKeyCount) {
+  for (const bool sealed : {false, true}) {
+    if (sealed) options_.key = codec::SealKey{"k", std::string(codec::kSealKeyBytes, 'k')};
+    snapshot::Entry entry = SaveOne();
+    EXPECT_EQ(entry.manifest.key_count, 3);
+    EXPECT_EQ(snapshot::Find(store_, entry.location)->manifest.key_count.has_value(), !sealed);
+    EXPECT_EQ(VerifyError(entry), "");
+    entry.manifest.key_count = 4;
+    EXPECT_THAT(VerifyError(entry), HasSubstr("it has 3 keys"));
+  }
+}
+
+TEST_F(IncompleteSnapshotTest, VerifyFindsMissingRowsWithoutAKeyCount) {
+  Compact(4);
+  EXPECT_EQ(VerifyError(StoreFile(member_.Snapshot())), "");
+  EXPECT_THAT(VerifyError(StoreFile(Lacking(5))), HasSubstr("revision 5 is missing"));
+  EXPECT_THAT(VerifyError(StoreFile(Lacking(3))), HasSubstr("revision 6 changes a key whose"));
+  EXPECT_THAT(VerifyError(StoreFile(Lacking(4))), HasSubstr("revision 7 changes a key whose"));
+}
+
+TEST_F(IncompleteSnapshotTest, ARestoreRecoversWhatIsLeftOnlyOnRequest) {
+  const snapshot::Entry entry = StoreFile(Lacking(2));
+  offline::RestoreOptions options;
+  options.data_directory = "data";
+  const auto run = [&] {
+    return restore::Restore(store_, entry, disk_, options, false, Ignore, stage_);
+  };
+  EXPECT_THAT(run().error().message, HasSubstr("revision 2 is missing"));
+  EXPECT_THAT(disk_.List("data").value(), testing::IsEmpty());
+  options.allow_incomplete = true;
+  EXPECT_THAT(run().error().message, HasSubstr("needs --bump-revision"));
+  options.bump_revision = 100;
+  options.mark_compacted = true;
+  EXPECT_EQ(run().value().restored.completeness.defect, "revision 2 is missing");
+  const auto restored = StartRestored(disk_, "data").value();
+  const auto saved = snapshot::Save(*restored->client(), store_, {}, now_, Ignore, stage_);
+  EXPECT_EQ(saved.value().manifest.key_count, 2);
+}
+
+TEST_F(IncompleteSnapshotTest, ChangesAndACompactionAfterTheCountAreNotDamage) {
+  for (const bool compacts : {false, true}) {
+    client_.refused = etcdclient::kHashKv.path;
+    client_.snapshot = [&] {
+      Put("a");
+      Put("new");
+      if (compacts) Compact(member_.revision());
+      return member_.Snapshot();
+    };
+    const auto verified = SaveAndVerify();
+    ASSERT_TRUE(verified.ok()) << verified.error().message;
+    EXPECT_EQ(verified->key_count.has_value(), !compacts);
+  }
+}
+
+TEST_F(IncompleteSnapshotTest, NamesThatLookLikeRowsOfTheHistoryAreNotDamage) {
+  for (const std::string& name :
+       {"kube-api_" + std::string(8, '\0'), std::string("finishedCompactRev")}) {
+    AddUser(name);
+    AddRole(name);
+  }
+  EXPECT_THAT(SaveError(Lacking(3)), HasSubstr(": revision 3 is missing"));
+  EXPECT_EQ(SaveError(member_.Snapshot()), "");
+}
+
+TEST(LiveKeysTest, AgreesWithASetUntilItsLimitAndThenKnowsNothing) {
+  offline::LiveKeys keys("salt", 1000);
+  std::set<std::string> model;
+  sim::Prng random(1);
+  for (int i = 0; i < 5000; ++i) {
+    const std::string key = std::to_string(i % 1000);
+    const bool exists = random.Chance(700);
+    ASSERT_EQ(keys.Set(key, exists), model.erase(key) == 1);
+    if (exists) model.insert(key);
+    ASSERT_EQ(keys.count(), std::ssize(model));
+  }
+  keys.Set("one more", true);
+  EXPECT_EQ(keys.count(), std::nullopt);
+  EXPECT_EQ(keys.Set("0", true), std::nullopt);
 }
 
 }  // namespace

@@ -54,6 +54,7 @@ class LiveInventoryTest : public testing::TestWithParam<const char*> {
     if (!saved.ok()) return saved.error().message;
     const auto verified = restore::Verify(store_, snapshot::Find(store_, saved->location).value(),
                                           disk_, scratch_.path(), false, Ignore, stage);
+    EXPECT_TRUE(!verified.ok() || verified->key_count.has_value());
     return verified.ok() ? snapshot::ListOf(verified->same) : verified.error().message;
   }
 

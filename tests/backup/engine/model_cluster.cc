@@ -192,7 +192,7 @@ const Era& ModelCluster::EraAt(snapshot::ArchiveTime time) const {
 }
 
 // Like the real client, a call without an endpoint stays with the first one.
-Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite&,
+Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite& request,
                            MessageLite& response, const etcdclient::CallOptions& options) {
   if (!serving_) return Error{Code::kUnavailable, "connection refused"};
   if ((options.endpoint.empty() ? endpoints_.front() : options.endpoint) == cut_off) {
@@ -200,7 +200,10 @@ Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite&,
   }
   const std::string_view path = method.path;
   if (path == etcdclient::kRange.path) {
-    Fill(*dynamic_cast<etcdserverpb::RangeResponse&>(response).mutable_header());
+    const auto& asked = dynamic_cast<const etcdserverpb::RangeRequest&>(request);
+    auto& range = dynamic_cast<etcdserverpb::RangeResponse&>(response);
+    Fill(*range.mutable_header());
+    if (asked.count_only()) range.set_count(std::ssize(current().StateAt(asked.revision())));
   } else if (path == etcdclient::kStatus.path) {
     Fill(*dynamic_cast<etcdserverpb::StatusResponse&>(response).mutable_header());
   } else if (path == etcdclient::kAuthStatus.path) {

@@ -84,6 +84,7 @@ class RandomDatabase {
     const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
     ASSERT_TRUE(verified.ok()) << verified.error().message;
     EXPECT_EQ(verified->hash, member_.HashAt(member_.revision()).hash);
+    EXPECT_TRUE(verified->key_count.has_value());
     const Status bumped = CompareBumped(entry, options, *verified->content_hash);
     EXPECT_TRUE(bumped.ok()) << bumped.error().message;
   }
@@ -177,7 +178,16 @@ class RandomDatabase {
     const auto content = TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db"));
     const auto restarted = TRY(StartRestored(disk_, "data"));
     EXPECT_EQ(restarted->Content(), seen.content);
+    TRY(SaveAgain(*restarted));
     return CompareBumped(entry, options, content);
+  }
+
+  // The gaps that a restore leaves in the revisions must not look like an incomplete snapshot.
+  Status SaveAgain(InProcessMember& restored) {
+    sim::Disk disk(1);
+    objectstore::DirectoryStore store(disk, "store");
+    TRY(snapshot::Save(*restored.client(), store, {}, clock_.WallNow(), Ignore, stage_));
+    return {};
   }
 
   // A cluster restored to this state starts at higher revisions, and is compared with the content
@@ -193,6 +203,7 @@ class RandomDatabase {
     const std::int64_t begin = bumped->revision();
     EXPECT_EQ(bumped->compact_revision(), begin);
     EXPECT_EQ(bumped->HashAt(begin).hash, HashKvOfRestored(content, begin));
+    TRY(SaveAgain(*bumped));
     bumped->Maintain(10'000);
     EXPECT_EQ(bumped->HashAt(begin).hash, HashKvOfRestored(content, begin));
     return {};

@@ -41,7 +41,9 @@ class RestoreTest : public testing::Test {
           {"members", {{"5", R"({"id":5,"peerURLs":["http://old:1"],"name":"old"})"}}},
           {"members_removed", {{"6", "removed"}}},
           {"meta",
-           {{"confState", R"({"voters":[5],"auto_leave":false})"}, {"storageVersion", "3.6.0"}}}});
+           {{"confState", R"({"voters":[5],"auto_leave":false})"},
+            {"scheduledCompactRev", Row(6)},
+            {"storageVersion", "3.6.0"}}}});
     options_.name = "b";
     options_.initial_cluster = "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380";
     options_.initial_advertise_peer_urls = "http://10.0.0.2:2380";

@@ -3,6 +3,7 @@
 #include "foundation/base/check.h"
 #include "server/bolt/format.h"
 #include "server/bolt/reader.h"
+#include "server/bolt/stream_reader.h"
 #include "server/snapshot/import.h"
 #include "server/storage/memory_backend.h"
 #include "tests/fuzz/feed.h"
@@ -52,6 +53,10 @@ FUZZ_TARGET(bolt) {
   const auto out = disk.Open("db", io::OpenMode::kTruncate);
   CHECK(out.ok() && (*out)->WriteAt(0, AsBytes(file)).ok());
   ReadAll(disk);
+  StreamReader stream([&file](std::string_view key, std::string_view value) {
+    CHECK(key.size() + value.size() <= file.size());
+  });
+  (void)stream.Write(file);
   storage::MemoryBackend store(std::make_shared<storage::MemoryStorage>());
   (void)snapshot::ImportDatabase(disk, "db", store, std::nullopt);
 }
