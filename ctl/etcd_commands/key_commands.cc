@@ -177,17 +177,17 @@ Result<etcdserverpb::TxnRequest> ReadTxn(cli::Session& session, bool interactive
     if (interactive) session.out() << text << std::endl;
   };
   prompt("compares:");
-  for (const auto& line : TRY(ReadBlock(lines))) {
+  for (const auto& line : TRY(ReadBlock(lines, TxnBlock::kCompares))) {
     auto compare = ParseCompare(line);
     if (!compare.ok()) return Error{Code::kOutOfRange, compare.error().message};
     *request.add_compare() = std::move(compare).value();
   }
   prompt("success requests (get, put, del):");
-  for (const auto& line : TRY(ReadBlock(lines))) {
+  for (const auto& line : TRY(ReadBlock(lines, TxnBlock::kSuccess))) {
     *request.add_success() = TRY(ParseOperation(session, line));
   }
   prompt("failure requests (get, put, del):");
-  for (const auto& line : TRY(ReadBlock(lines))) {
+  for (const auto& line : TRY(ReadBlock(lines, TxnBlock::kFailure))) {
     *request.add_failure() = TRY(ParseOperation(session, line));
   }
   return request;

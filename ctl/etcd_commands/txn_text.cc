@@ -176,6 +176,7 @@ std::optional<std::string> TextLines::Next() {
   auto unit = Unit();
   if (!unit.has_value()) return std::nullopt;
   for (; unit.has_value() && *unit != '\n'; unit = Unit()) units.push_back(*unit);
+  last_line_ended_ = unit.has_value();
   if (encoding_ != Encoding::kBytes) return ToUtf8(units);
   return std::string(units.begin(), units.end());
 }
@@ -237,14 +238,25 @@ Result<std::vector<std::string>> SplitWords(const std::string& line) {
   return words;
 }
 
-Result<std::vector<std::string>> ReadBlock(TextLines& lines) {
+Result<std::vector<std::string>> ReadBlock(TextLines& lines, TxnBlock which) {
   std::vector<std::string> block;
   while (const auto line = lines.Next()) {
     const std::string trimmed(TrimLine(*line));
     if (trimmed.empty()) return block;
     block.push_back(trimmed);
   }
-  return Error{Code::kOutOfRange, "EOF"};
+  if (which == TxnBlock::kFailure) {
+    if (block.empty()) {
+      return Error{Code::kOutOfRange,
+                   "EOF: the failure requests are missing; if there are none, add an empty line"};
+    }
+    if (lines.last_line_ended()) return block;
+    return Error{Code::kOutOfRange, "EOF: the newline after the last failure request is missing"};
+  }
+  const std::string name = which == TxnBlock::kCompares ? "compares" : "success requests";
+  return Error{Code::kOutOfRange, "EOF: the empty line after the " + name +
+                                      " is missing; a transaction has compares, success requests "
+                                      "and failure requests, each followed by an empty line"};
 }
 
 }  // namespace quorate::ctl::etcd_commands

@@ -30,6 +30,7 @@ class TextLines {
 
   // The next line without its end, which the last line may lack; nullopt at the end of the text.
   std::optional<std::string> Next();
+  bool last_line_ended() const { return last_line_ended_; }
 
  private:
   enum class Encoding : std::uint8_t { kUnknown, kBytes, kLittleEndian, kBigEndian };
@@ -40,6 +41,7 @@ class TextLines {
 
   std::istream& in_;
   Encoding encoding_ = Encoding::kUnknown;
+  bool last_line_ended_ = true;
   std::string seen_;  // bytes of the text that FindEncoding has already read
 };
 
@@ -50,8 +52,11 @@ Result<etcdserverpb::Compare> ParseCompare(const std::string& line);
 // Errors: kInvalidArgument for a wrong escape.
 Result<std::vector<std::string>> SplitWords(const std::string& line);
 
-// Reads the lines up to the next empty line, and that line too. Errors: kOutOfRange "EOF" when the
-// text ends before it, because it may have been cut off.
-Result<std::vector<std::string>> ReadBlock(TextLines& lines);
+enum class TxnBlock : std::uint8_t { kCompares, kSuccess, kFailure };
+
+// Reads the lines up to the next empty line, and that line too. The text may also end after the
+// line of a failure request. Errors: kOutOfRange when it ends earlier, because it may have been cut
+// off.
+Result<std::vector<std::string>> ReadBlock(TextLines& lines, TxnBlock which);
 
 }  // namespace quorate::ctl::etcd_commands

@@ -87,7 +87,6 @@ const std::vector<Line> kLines = {
     {{"txn", "-i"}, "mod(\"k\") < \"0\"\n\nput k a\n\nget k\nget nothing\nput f x\ndel f2\n\n"},
     {{"txn"}, "foo\n\n\n\n"},
     {{"txn"}, "mod(\"k\") > \"x\"\n\n\n\n"},
-    {{"txn"}, "mod(\"k\") > \"0\"\n"},
     {{"txn"}, "\nput k\n\n\n"},
     {{"txn"}, "\nput k a\nput k b\n\n\n"},
     {{"txn", "extra"}},
@@ -382,6 +381,22 @@ TEST(EtcdctlTest, AStreamedGetPrintsWhatGetPrints) {
       run({"get", "k", "--order=DESCEND", "--stream"}),
       "1\nError: rpc error: code = Unimplemented desc = RangeStream does not support custom sort "
       "orders\n");
+}
+
+// Regression: 0.3.0 answered "EOF" to a file without the last empty line, which 0.2.0 had run.
+TEST(EtcdctlTest, ATransactionMayLackOnlyItsLastEmptyLine) {
+  EtcdServer ours(test::Program("quorate-server"));
+  ASSERT_TRUE(ours.AwaitHealthy()) << ours.Log();
+  const auto run = [&](const Line& line) {
+    return Transcript(test::Program("etcdctl"), ours, line);
+  };
+  const std::string compares = "mod(\"k\") > \"0\"\n";
+  const std::string refusal = "exit 3\n----\nError: EOF: the empty line after the ";
+  EXPECT_THAT(run({{"txn"}, compares}), testing::StartsWith(refusal + "compares is missing"));
+  EXPECT_THAT(run({{"txn"}, "\nput k cut\n"}), testing::StartsWith(refusal + "success requests"));
+  EXPECT_THAT(run({{"txn"}, compares + "\n\nput k cu"}), testing::HasSubstr("EOF: the newline"));
+  EXPECT_EQ(run({{"txn"}, compares + "\nput k a\n\nput k b\n"}), "exit 0\nFAILURE\n\nOK\n----\n");
+  EXPECT_EQ(run({{"txn"}, compares + "\nget k\n\n\n"}), "exit 0\nSUCCESS\n\nk\nb\n----\n");
 }
 
 TEST(EtcdctlTest, ADeadEndpointIsNamedWithTheReason) {

@@ -81,8 +81,11 @@ TEST(TxnTextTest, LinesAreReadInEveryEncodingThatEditorsSave) {
 TEST(TxnTextTest, ABlockEndsAtTheFirstEmptyLineAndIsRefusedWithoutOne) {
   std::istringstream in("a\r\n  b \u00a0\u3000\r\n\r\nc");
   etcd_commands::TextLines lines(in);
-  EXPECT_EQ(etcd_commands::ReadBlock(lines).value(), (std::vector<std::string>{"a", "b"}));
-  EXPECT_EQ(etcd_commands::ReadBlock(lines).error().message, "EOF");
+  EXPECT_EQ(etcd_commands::ReadBlock(lines, etcd_commands::TxnBlock::kCompares).value(),
+            (std::vector<std::string>{"a", "b"}));
+  EXPECT_TRUE(etcd_commands::ReadBlock(lines, etcd_commands::TxnBlock::kSuccess)
+                  .error()
+                  .message.starts_with("EOF: "));
 }
 
 }  // namespace

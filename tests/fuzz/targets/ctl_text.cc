@@ -17,10 +17,11 @@ namespace {
 void Transaction(std::string_view text) {
   std::istringstream in{std::string(text)};
   TextLines lines(in);
-  const auto compares = ReadBlock(lines);
+  const auto compares = ReadBlock(lines, TxnBlock::kCompares);
   if (!compares.ok()) return;
   for (const std::string& line : *compares) (void)ParseCompare(line);
-  for (auto block = ReadBlock(lines); block.ok(); block = ReadBlock(lines)) {
+  for (auto block = ReadBlock(lines, TxnBlock::kSuccess); block.ok();
+       block = ReadBlock(lines, TxnBlock::kSuccess)) {
     for (const std::string& line : *block) {
       const auto words = SplitWords(line);
       if (!words.ok()) continue;

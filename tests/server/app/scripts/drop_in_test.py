@@ -231,8 +231,9 @@ peer-transport-security:
             --experimental-initial-corrupt-check --auth-token=jwt,sign-method=HS256,priv-key=/dev/fd/7 7< <(cat key) \
             --listen-client-urls=http://127.0.0.1:12379 --advertise-client-urls=http://127.0.0.1:12379""")
         self.await_member(1)
+        missing = "Error: EOF: the failure requests are missing; if there are none, add an empty line\n"
         cut = self.run_ctl("txn", stdin="\nput cut short\n\n")
-        self.assertEqual((cut.returncode, cut.stderr, self.ctl("get", "cut")), (3, "Error: EOF\n", ""))
+        self.assertEqual((cut.returncode, cut.stderr, self.ctl("get", "cut")), (3, missing, ""))
         for endpoints in "HTTP://127.0.0.1:12379", "127.0.0.1:12379,", "[127.0.0.1]:12379":
             subprocess.run([BIN / "etcdctl", "--endpoints", endpoints, "get", "k"], check=True)
         self.ctl("snapshot", "save", "s.db")
