@@ -32,7 +32,8 @@ std::vector<std::string> Session::Endpoints() const {
   std::vector<std::string> endpoints;
   endpoints.reserve(flags_.endpoints.size());
   for (const std::string& endpoint : flags_.endpoints) {
-    const std::string_view trimmed = strings::Trim(endpoint);
+    // etcdctl reads the list as CSV, so the quotes that an env file leaves do no harm.
+    const std::string_view trimmed = strings::Trim(endpoint, "\" \t\r\n\f\v");
     if (!trimmed.empty()) endpoints.emplace_back(trimmed);
   }
   // If there are only empty ones, the client reports them.

@@ -93,8 +93,7 @@ cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, Le
       const auto read = (*stream)->Next(response, std::nullopt);
       if (!read.ok() || *read != etcdclient::Stream::Read::kMessage) break;
       if (response.ttl() <= 0) {
-        session.out() << "lease " << output::ZeroHex(static_cast<std::uint64_t>(id.value))
-                      << " expired or revoked.\n";
+        session.out() << "lease " << output::ZeroHex(id.value) << " expired or revoked.\n";
         return cli::Exit::Ok();
       }
       cli::Exit shown = session.Show(output::PrintLeaseKeepAlive(session.style(), response));

@@ -10,12 +10,11 @@ namespace quorate::ctl::output {
 namespace {
 
 std::string LeaseName(std::int64_t id) {
-  return "lease " + ZeroHex(static_cast<std::uint64_t>(id));
+  return "lease " + ZeroHex(id);
 }
 
 std::string IdField(const Style& style, std::int64_t id) {
-  return FieldLineRaw("ID",
-                      style.hex ? ZeroHex(static_cast<std::uint64_t>(id)) : std::to_string(id));
+  return FieldLineRaw("ID", style.hex ? ZeroHex(id) : std::to_string(id));
 }
 
 // {"cluster_id":..., <own>}
@@ -100,7 +99,7 @@ Result<std::string> PrintLeases(const Style& style,
   if (style.format == Format::kSimple) {
     std::string out = "found " + std::to_string(response.leases_size()) + " leases\n";
     for (const auto& lease : response.leases()) {
-      out += ZeroHex(static_cast<std::uint64_t>(lease.id())) + "\n";
+      out += ZeroHex(lease.id()) + "\n";
     }
     return out;
   }

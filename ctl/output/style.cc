@@ -45,8 +45,7 @@ std::string FieldLineRaw(std::string_view name, std::string_view value) {
 std::string KeyValueFields(const Style& style, const mvccpb::KeyValue& kv,
                            std::string_view prefix) {
   const std::string p(prefix);
-  const std::string lease =
-      style.hex ? ZeroHex(static_cast<std::uint64_t>(kv.lease())) : std::to_string(kv.lease());
+  const std::string lease = style.hex ? ZeroHex(kv.lease()) : std::to_string(kv.lease());
   return FieldLine(p + "Key", std::string_view(kv.key())) +
          FieldLine(p + "CreateRevision", kv.create_revision()) +
          FieldLine(p + "ModRevision", kv.mod_revision()) + FieldLine(p + "Version", kv.version()) +

@@ -251,8 +251,9 @@ std::string PadHex(std::uint64_t number) {
   return Printf("%16llx", static_cast<unsigned long long>(number));
 }
 
-std::string ZeroHex(std::uint64_t number) {
-  return Printf("%016llx", static_cast<unsigned long long>(number));
+std::string ZeroHex(std::int64_t number) {
+  const auto bits = static_cast<unsigned long long>(number);
+  return number < 0 ? Printf("-%015llx", 0 - bits) : Printf("%016llx", bits);
 }
 
 std::string EscapeHex(std::string_view bytes) {

@@ -25,8 +25,8 @@ std::string FormatBytes(std::uint64_t bytes);
 
 // %16x: lower-case hex, padded with spaces to sixteen characters.
 std::string PadHex(std::uint64_t number);
-// %016x.
-std::string ZeroHex(std::uint64_t number);
+// Go's %016x, which gives a negative number a sign.
+std::string ZeroHex(std::int64_t number);
 // Each byte as "\x6b".
 std::string EscapeHex(std::string_view bytes);
 

@@ -90,6 +90,8 @@ const std::vector<Line> kLines = {
     {{"txn"}, "\nput k\n\n\n"},
     {{"txn"}, "\nput k a\nput k b\n\n\n"},
     {{"txn", "extra"}},
+    {{"lease", "timetolive", "--", "-000000000000005"}},
+    {{"lease", "timetolive", "-w", "fields", "--hex", "--", "-5"}},
     {{"del", "k2", "--prev-kv"}},
     {{"del", "bin", "-w", "json", "--prev-kv"}},
     {{"del", "get", "-w", "fields", "--prev-kv"}},
@@ -397,6 +399,16 @@ TEST(EtcdctlTest, ATransactionMayLackOnlyItsLastEmptyLine) {
   EXPECT_THAT(run({{"txn"}, compares + "\n\nput k cu"}), testing::HasSubstr("EOF: the newline"));
   EXPECT_EQ(run({{"txn"}, compares + "\nput k a\n\nput k b\n"}), "exit 0\nFAILURE\n\nOK\n----\n");
   EXPECT_EQ(run({{"txn"}, compares + "\nget k\n\n\n"}), "exit 0\nSUCCESS\n\nk\nb\n----\n");
+}
+
+TEST(EtcdctlTest, AnEndpointMayHaveTheQuotesOfAnEnvFile) {
+  EtcdServer ours(test::Program("quorate-server"));
+  ASSERT_TRUE(ours.AwaitHealthy()) << ours.Log();
+  for (const std::string& program : {Part("etcdctl"), test::Program("etcdctl")}) {
+    const auto result = RunCommand({"/usr/bin/env", "ETCDCTL_ENDPOINTS=\"" + ours.endpoint() + "\"",
+                                    program, "put", "k", "v"});
+    EXPECT_EQ(result.out, "OK\n") << program << ": " << result.err;
+  }
 }
 
 TEST(EtcdctlTest, ADeadEndpointIsNamedWithTheReason) {
