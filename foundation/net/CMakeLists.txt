@@ -1,6 +1,6 @@
 quorate_library(net
-  SOURCES connection.cc dial.cc endpoint.cc event_loop.cc listener.cc output_queue.cc resolver.cc this_machine.cc
-    wakeup_timer.cc
+  SOURCES connection.cc dial.cc endpoint.cc event_loop.cc hosts_file.cc listener.cc output_queue.cc resolver.cc
+    this_machine.cc wakeup_timer.cc
   USES base io tls
   LINKS vendor::asio)
 # Asio uses memory fences that ThreadSanitizer does not support, and g++ warns about them.

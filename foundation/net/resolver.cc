@@ -16,8 +16,8 @@
 #include <thread>
 
 #include "foundation/base/mutex.h"
-#include "foundation/base/strings.h"
 #include "foundation/io/srv_records.h"
+#include "foundation/net/hosts_file.h"
 
 namespace quorate::net {
 namespace {
@@ -45,19 +45,12 @@ RawAddress ParseLiteral(const std::string& host, std::uint16_t port) {
   return {};
 }
 
-bool IsInHostsFile(const std::string& address) {
-  std::ifstream hosts("/etc/hosts");
-  for (std::string line; std::getline(hosts, line);) {
-    const std::string_view entry = strings::Trim(line);
-    if (entry.substr(0, entry.find_first_of(strings::kWhitespace)) == address) return true;
-  }
-  return false;
-}
-
 std::vector<std::string> HostNamesOf(const std::string& address) {
   std::array<unsigned char, sizeof(in6_addr)> raw{};
   const bool v4 = inet_pton(AF_INET, address.c_str(), raw.data()) == 1;
   if (!v4 && inet_pton(AF_INET6, address.c_str(), raw.data()) != 1) return {};
+  std::ifstream hosts("/etc/hosts");
+  if (auto listed = NamesInHostsFile(hosts, address); !listed.empty()) return listed;
   hostent entry{};
   hostent* found = nullptr;
   std::vector<char> buffer(std::size_t{64} << 10);
@@ -67,8 +60,6 @@ std::vector<std::string> HostNamesOf(const std::string& address) {
   if (found == nullptr) return {};
   std::vector<std::string> names = {found->h_name};
   for (char** alias = found->h_aliases; *alias != nullptr; ++alias) names.emplace_back(*alias);
-  // For a name from /etc/hosts, the aliases are complete, and no name server needs to be asked.
-  if (IsInHostsFile(address)) return names;
   for (std::string& name : io::LookUpPtr(address)) {
     if (name != names.front()) names.push_back(std::move(name));
   }
