@@ -42,8 +42,18 @@ void Headers::Remove(std::string_view name) {
   std::erase_if(fields_, [name](const auto& field) { return SameName(field.first, name); });
 }
 
+std::string_view HttpRequest::authority() const {
+  const std::size_t scheme_end = target.find_first_of(":/?");
+  if (scheme_end == std::string::npos || target.compare(scheme_end, 3, "://") != 0) return {};
+  const std::string_view rest = std::string_view(target).substr(scheme_end + 3);
+  return rest.substr(0, rest.find_first_of("/?"));
+}
+
 std::string_view HttpRequest::path() const {
-  return std::string_view(target).substr(0, target.find('?'));
+  std::string_view rest = std::string_view(target).substr(0, target.find('?'));
+  if (authority().empty()) return rest;
+  rest.remove_prefix(rest.find("://") + 3 + authority().size());
+  return rest.empty() ? "/" : rest;
 }
 
 std::string HttpRequest::DecodedPath() const {

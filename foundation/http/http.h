@@ -30,13 +30,14 @@ class Headers {
 
 struct HttpRequest {
   std::string method = "GET";
-  std::string target = "/";  // path and query, as in the request line
+  std::string target = "/";  // as in the request line: path and query, or a whole URL
   Headers headers;
   std::string body;  // "" when the body is streamed
 
-  std::string_view path() const;    // the target up to "?"
-  std::string DecodedPath() const;  // with %XX replaced by its byte
-  std::string_view query() const;   // the target after "?"; "" without one
+  std::string_view authority() const;  // of a target that is a whole URL; otherwise ""
+  std::string_view path() const;       // the rest of the target, up to "?"
+  std::string DecodedPath() const;     // with %XX replaced by its byte
+  std::string_view query() const;      // the target after "?"; "" without one
 };
 
 struct HttpResponse {

@@ -9,6 +9,14 @@
 namespace quorate::http {
 namespace {
 
+// A target may be a whole URL, whose host then replaces the Host header (RFC 9112, section 3.2.2).
+void TakeHostFromTarget(HttpRequest& request) {
+  const std::string_view authority = request.authority();
+  const std::size_t user_end = authority.rfind('@');
+  const auto host = authority.substr(user_end == std::string_view::npos ? 0 : user_end + 1);
+  if (!host.empty()) request.headers.Set("Host", host);
+}
+
 namespace beast = boost::beast;
 namespace http = boost::beast::http;
 
@@ -43,7 +51,9 @@ class Reader final : public http::basic_parser<is_request> {
                      Failure&) override {
     head.headers.Add(View(name), View(value));
   }
-  void on_header_impl(Failure&) override {}
+  void on_header_impl(Failure&) override {
+    if constexpr (is_request) TakeHostFromTarget(head);
+  }
   void on_body_init_impl(const boost::optional<std::uint64_t>&, Failure&) override {}
   std::size_t on_body_impl(beast::string_view bytes, Failure&) override {
     if (body) body(View(bytes));

@@ -58,6 +58,21 @@ TEST(HttpTest, AnswersRequestsOneAfterAnotherOnOneConnection) {
   EXPECT_EQ(harness.server.connection_count(), 1U);
 }
 
+TEST(HttpTest, AWholeUrlAsTheTargetGivesThePathAndTheHost) {
+  HttpHarness harness([](const std::shared_ptr<http::HttpExchange>& exchange) {
+    const http::HttpRequest& request = exchange->request();
+    exchange->Respond(http::HttpResponse::Text(200, std::string(request.headers.Get("Host")) + " " +
+                                                        request.DecodedPath() + "?" +
+                                                        std::string(request.query())));
+  });
+  const auto seen = [&](const std::string& target) {
+    return harness.Fetch({"GET", target, {{"Host", "header"}}, ""}).value().body;
+  };
+  EXPECT_EQ(seen("http://a:1/health?x=y"), "a:1 /health?x=y\n");
+  EXPECT_EQ(seen("HTTPS://user@[::1]:1?x"), "[::1]:1 /?x\n");
+  EXPECT_EQ(seen("/p?url=http://a/b"), "header /p?url=http://a/b\n");
+}
+
 TEST(HttpTest, CarriesLargeBodiesBothWays) {
   HttpHarness harness(Echo);
   const std::string large(20 << 20, 'x');
