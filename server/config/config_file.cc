@@ -32,20 +32,25 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kOtherNam
 
 // Keys that etcd 3.6 ignores, but that are in its sample file or in files written for older
 // releases.
-constexpr std::array<std::string_view, 14> kDeadKeys = {"ca-file",
-                                                        "debug",
-                                                        "discovery-fallback",
-                                                        "enable-v2",
-                                                        "enable-v2v3",
-                                                        "experimental-enable-v2v3",
-                                                        "log-package-levels",
-                                                        "peer-ca-file",
-                                                        "proxy",
-                                                        "proxy-dial-timeout",
-                                                        "proxy-failure-wait",
-                                                        "proxy-read-timeout",
-                                                        "proxy-refresh-interval",
-                                                        "proxy-write-timeout"};
+constexpr auto kDeadKeys = std::to_array<std::string_view>({
+    "ca-file",
+    "debug",
+    "discovery-fallback",
+    "enable-v2",
+    "enable-v2v3",
+    "experimental-enable-v2v3",
+    "grpc-additional-server-options",
+    "log-output",
+    "log-package-levels",
+    "next-cluster-version-compatible",
+    "peer-ca-file",
+    "proxy",
+    "proxy-dial-timeout",
+    "proxy-failure-wait",
+    "proxy-read-timeout",
+    "proxy-refresh-interval",
+    "proxy-write-timeout",
+});
 
 constexpr int kMergeDepthMax = 8;
 constexpr std::size_t kMergedKeysMax = 10'000;
@@ -120,7 +125,9 @@ std::string FlagNameOf(const std::string& written) {
 
 Status SetKey(Options& options, const std::string& written, std::string value) {
   const std::string key = FlagNameOf(written);
-  if (std::find(kDeadKeys.begin(), kDeadKeys.end(), key) != kDeadKeys.end()) {
+  // Values from files of etcd 3.5, which 3.6 refuses only in a flag.
+  const bool is_dead_value = key == "v2-deprecation" && (value == "not-yet" || value.empty());
+  if (is_dead_value || std::find(kDeadKeys.begin(), kDeadKeys.end(), key) != kDeadKeys.end()) {
     options.warnings.push_back("the key " + written + " of the configuration file has no effect");
     return {};
   }
@@ -218,7 +225,7 @@ Status CheckSpellings(const YAML::Node& root) {
   std::map<std::string_view, bool> experimental;  // by flag
   const auto note = [&](const std::string& key) -> Status {
     const Flag* flag = FindFlag(FlagNameOf(key));
-    if (flag == nullptr) return {};
+    if (flag == nullptr || EtcdSpellingOf(*flag) != Spelling::kBoth) return {};
     const bool is_old = strings::ToLower(key).starts_with("experimental-");
     if (experimental.emplace(flag->name, is_old).first->second == is_old) return {};
     return Error{Code::kInvalidArgument, BothSpellings(flag->name)};
@@ -237,16 +244,31 @@ Status CheckSpellings(const YAML::Node& root) {
   return {};
 }
 
+// Whether etcd 3.6 knows the key's flag only by its other name, which has a value too.
+bool IsSuperseded(const std::string& key, const Entries& entries) {
+  const Flag* flag = FindFlag(FlagNameOf(key));
+  if (flag == nullptr || EtcdSpellingOf(*flag) == Spelling::kBoth) return false;
+  const bool plain = EtcdSpellingOf(*flag) == Spelling::kPlain;
+  const std::string known = (plain ? "" : "experimental-") + std::string(flag->name);
+  return FlagNameOf(key) != known && std::ranges::any_of(entries, [&known](const auto& entry) {
+           return FlagNameOf(entry.first) == known && !entry.second.IsNull();
+         });
+}
+
 Status SetAll(Options& options, const YAML::Node& root) {
   if (!root.IsMap()) {
     return Error{Code::kInvalidArgument, "expected a map of keys; write name: value lines"};
   }
   TRY(CheckSpellings(root));
-  for (const auto& entry : TRY(EntriesOf(root))) {
+  const Entries entries = TRY(EntriesOf(root));
+  for (const auto& entry : entries) {
     const std::string& key = entry.first;
     const auto* section = SectionOf(key);
     if (strings::ToLower(key) == "discovery-config") {
       TRY(SetDiscovery(options, entry.second));
+    } else if (IsSuperseded(key, entries)) {
+      options.warnings.push_back("the key " + key +
+                                 " is ignored, because its other name is set too");
     } else if (section == kSections.end()) {
       TRY(SetNode(options, key, entry.second));
     } else {

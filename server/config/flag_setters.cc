@@ -9,12 +9,13 @@
 namespace quorate::server::config {
 namespace {
 
-// The feature gates of etcd 3.6. A gate for an unimplemented feature is accepted with a warning,
+// The feature gates of etcd 3.7. A gate for an unimplemented feature is accepted with a warning,
 // which is safe because none of these gates protects anything.
 struct Gate {
   std::string_view name;
   bool Options::*target = nullptr;
   std::string_view missing = {};  // why it has no effect; empty: no warning needed
+  bool acts_as = false;           // the value that gets no such warning
 };
 constexpr Gate kGates[] = {
     {"InitialCorruptCheck", &Options::initial_corrupt_check},
@@ -25,6 +26,8 @@ constexpr Gate kGates[] = {
     {"LeaseCheckpointPersist"},  // checkpoints are always persisted, as in etcd 3.6
     {"SetMemberLocalAddr", nullptr,
      "the operating system chooses the source address of peer connections"},
+    {"FastLeaseKeepAlive", nullptr, "lease renewals have only one mode", true},
+    {"PriorityRequest", nullptr, "lease revocations get no priority during overload"},
     {"AllAlpha"},
     {"AllBeta"},
 };
@@ -33,7 +36,7 @@ Status SetGate(Options& options, std::string_view name, bool on) {
   for (const Gate& gate : kGates) {
     if (gate.name != name) continue;
     if (gate.target != nullptr) options.*gate.target = on;
-    if (on && !gate.missing.empty()) {
+    if (on != gate.acts_as && !gate.missing.empty()) {
       options.warnings.push_back("the feature gate " + std::string(name) +
                                  " has no effect: " + std::string(gate.missing));
     }

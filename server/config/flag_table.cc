@@ -1,5 +1,6 @@
 #include "server/config/flag_table.h"
 
+#include <algorithm>
 #include <array>
 #include <string>
 
@@ -40,6 +41,19 @@ constexpr std::string_view kAuth = "Authentication";
 constexpr std::string_view kDiscovery = "Discovery, instead of --initial-cluster";
 constexpr std::string_view kNoKeepalive = "each discovery request uses a new connection";
 constexpr std::string_view kNoOwnClient = "the server never connects to its own client port";
+
+constexpr std::array<std::string_view, 6> kReplacedByGates = {
+    "compact-hash-check-enabled",      "enable-lease-checkpoint",
+    "enable-lease-checkpoint-persist", "initial-corrupt-check",
+    "stop-grpc-service-on-defrag",     "txn-mode-write-with-shared-buffer"};
+
+constexpr auto kRenamedInEtcd36 = std::to_array<std::string_view>(
+    {"bootstrap-defrag-threshold-megabytes", "compact-hash-check-time", "compaction-batch-limit",
+     "compaction-sleep-interval", "corrupt-check-time", "distributed-tracing-address",
+     "distributed-tracing-instance-id", "distributed-tracing-sampling-rate",
+     "distributed-tracing-service-name", "downgrade-check-time", "enable-distributed-tracing",
+     "memory-mlock", "peer-skip-client-san-verification", "snapshot-catchup-entries",
+     "warning-apply-duration", "warning-unary-request-duration", "watch-progress-notify-interval"});
 
 Status CheckV2Stage(std::string_view value) {
   if (value == "write-only" || value == "write-only-drop-data" || value == "gone" ||
@@ -417,6 +431,11 @@ const Flag* FindFlag(std::string_view name) {
   }
   if (name.starts_with(kExperimental)) return FindFlag(name.substr(kExperimental.size()));
   return nullptr;
+}
+
+Spelling EtcdSpellingOf(const Flag& flag) {
+  if (std::ranges::count(kReplacedByGates, flag.name) > 0) return Spelling::kExperimental;
+  return std::ranges::count(kRenamedInEtcd36, flag.name) > 0 ? Spelling::kBoth : Spelling::kPlain;
 }
 
 std::string BothSpellings(std::string_view name) {

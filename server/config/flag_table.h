@@ -33,6 +33,11 @@ std::span<const Flag> Flags();
 // name.
 const Flag* FindFlag(std::string_view name);
 
+// The names under which etcd 3.6 reads a flag. It refuses two values only if it knows both names;
+// otherwise it ignores the variable or key with the other name.
+enum class Spelling { kPlain, kExperimental, kBoth };
+Spelling EtcdSpellingOf(const Flag& flag);
+
 // etcd's refusal of a flag that is given in both spellings.
 std::string BothSpellings(std::string_view name);
 

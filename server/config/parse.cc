@@ -33,11 +33,6 @@ constexpr std::array<std::string_view, 13> kOfEtcd2 = {"cluster-active-size",
                                                        "v",
                                                        "vv"};
 
-constexpr std::array<std::string_view, 6> kReplacedByGates = {
-    "compact-hash-check-enabled",      "enable-lease-checkpoint",
-    "enable-lease-checkpoint-persist", "initial-corrupt-check",
-    "stop-grpc-service-on-defrag",     "txn-mode-write-with-shared-buffer"};
-
 // The values of these flags are sent to clients in messages whose strings must be UTF-8.
 constexpr std::array<std::string_view, 4> kInMessages = {
     "name", "initial-cluster", "initial-advertise-peer-urls", "advertise-client-urls"};
@@ -182,16 +177,14 @@ class Parser {
     return flag.name != "version" && flag.name != "help";
   }
 
-  // etcd has a feature gate in place of the plain name, and ignores a variable of that name.
-  static bool HasOnlyExperimentalName(const Flag& flag) {
-    return std::ranges::count(kReplacedByGates, flag.name) > 0;
-  }
-
   void ReadEnvironment() {
     std::set<std::string> known = {VariableName(kConfigFile)};
-    for (const Flag& flag : Flags()) ReadVariable(flag, VariableName(flag.name), known);
     for (const Flag& flag : Flags()) {
-      ReadVariable(flag, VariableName("experimental-" + std::string(flag.name)), known);
+      std::array variables = {VariableName(flag.name),
+                              VariableName("experimental-" + std::string(flag.name))};
+      // The first one wins.
+      if (EtcdSpellingOf(flag) == Spelling::kExperimental) std::ranges::reverse(variables);
+      for (const std::string& variable : variables) ReadVariable(flag, variable, known);
     }
     for (const auto& [name, value] : environment_) {
       if (name.starts_with(kEnvironmentPrefix) && !known.contains(name)) {
@@ -207,7 +200,7 @@ class Parser {
     if (found == environment_.end() || found->second.empty()) return;
     if (const auto spelled = spelled_.find(std::string(flag.name));
         spelled != spelled_.end() && VariableName(spelled->second) != variable) {
-      if (HasOnlyExperimentalName(flag) && variable == VariableName(flag.name)) {
+      if (EtcdSpellingOf(flag) != Spelling::kBoth) {
         outcome_.options.warnings.push_back(variable + " is ignored, because --" + spelled->second +
                                             " is set");
         return;

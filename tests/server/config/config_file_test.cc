@@ -224,5 +224,25 @@ TEST(ConfigFileTest, SaysWhenItIsNestedTooDeeply) {
             "line 1: lists or maps are nested too deeply");
 }
 
+TEST(ConfigFileTest, SettingsThatEtcdHasDroppedGetAWarning) {
+  for (const char* line :
+       {"log-output: default", "log-output: [stderr]", "next-cluster-version-compatible: true",
+        "v2-deprecation: not-yet", "v2-deprecation: ''"}) {
+    const auto options = ParseConfigFile(line);
+    ASSERT_TRUE(options.ok()) << options.error().message;
+    EXPECT_THAT(options->warnings, testing::ElementsAre(testing::HasSubstr("has no effect")));
+  }
+}
+
+TEST(ConfigFileTest, OfTwoKeysTheOneThatEtcdReadsWins) {
+  const auto options = ParseConfigFile(
+      "max-learners: 3\nexperimental-max-learners: 2\n"
+      "experimental-initial-corrupt-check: false\ninitial-corrupt-check: true\n");
+  ASSERT_TRUE(options.ok()) << options.error().message;
+  EXPECT_EQ(options->max_learners, 3U);
+  EXPECT_FALSE(options->initial_corrupt_check);
+  EXPECT_THAT(options->warnings, testing::SizeIs(2));
+}
+
 }  // namespace
 }  // namespace quorate::server::config

@@ -299,5 +299,24 @@ TEST(ParseTest, HelpNamesEveryFlag) {
   for (const Flag& flag : Flags()) EXPECT_THAT(help, testing::HasSubstr(std::string(flag.name)));
 }
 
+TEST(ParseTest, OfTwoVariablesTheOneThatEtcdReadsWins) {
+  const Environment old = {{"ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE", "array"}};
+  EXPECT_THAT(MustParse({"--backend-bbolt-freelist-type=map"}, old).warnings,
+              testing::ElementsAre(testing::HasSubstr("is ignored")));
+  const Options options = MustParse({}, {{"ETCD_EXPERIMENTAL_MAX_LEARNERS", "2"},
+                                         {"ETCD_MAX_LEARNERS", "3"},
+                                         {"ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK", "false"},
+                                         {"ETCD_INITIAL_CORRUPT_CHECK", "true"}});
+  EXPECT_EQ(options.max_learners, 3U);
+  EXPECT_FALSE(options.initial_corrupt_check);
+}
+
+TEST(ParseTest, TheGatesOfEtcd37GetAWarningUnlessTheyAreAtTheirDefaults) {
+  EXPECT_THAT(MustParse({"--feature-gates=FastLeaseKeepAlive=false,PriorityRequest=true"}).warnings,
+              testing::SizeIs(2));
+  EXPECT_THAT(MustParse({"--feature-gates=FastLeaseKeepAlive=true,PriorityRequest=false"}).warnings,
+              testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace quorate::server::config
