@@ -13,6 +13,7 @@
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
 #include "server/apply/request.h"
+#include "server/apply/revision_check.h"
 #include "server/apply/write_size.h"
 
 namespace quorate::server::api {
@@ -202,6 +203,28 @@ void ProposeAllowed(const State& state, const CallPtr& call,
   ProposeAs(*caller, state, call, apply::RequestField::kTxn, request.SerializeAsString());
 }
 
+// Nor must one that reads at an impossible revision. Alarms and rights come first, as in etcd.
+void ProposeIfRevisionsExist(const State& state, const CallPtr& call,
+                             etcdserverpb::TxnRequest request, const Caller& known) {
+  const Caller caller = Reidentify(state, *call, known);
+  if (!caller.ok() || AlarmsRefuse(state, request) || !CheckRights(state, caller, request).ok()) {
+    return ProposeAllowed(state, call, request, known);
+  }
+  const auto check =
+      std::make_shared<apply::RevisionCheck>(std::move(request), *state.store, *state.lessor);
+  ReadQueue::Run(state, [call, known, check](const State& now, mvcc::ReadBudget& budget) {
+    if (call->cancelled()) return true;
+    const Result<bool> exist = check->Step(budget);
+    if (!exist.ok()) call->Fail(exist.error());
+    if (exist.ok() && *exist) {
+      now.OnLoop([call, known, check](const State& later) {
+        ProposeAllowed(later, call, check->request(), known);
+      });
+    }
+    return !exist.ok() || *exist;
+  });
+}
+
 void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest request) {
   if (Status status = apply::CheckTxn(request, context.limits.txn_ops_max); !status.ok()) {
     return call->Fail(std::move(status).error());
@@ -231,6 +254,15 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
   }
   // To discard unknown fields costs more than all the rest, and hardly any request has one.
   if (apply::HasUnknownFields(request)) request.DiscardUnknownFields();
+  if (apply::ReadsAtRevision(request)) {
+    return context.Read(
+        node::Consistency::kLinearizable,
+        [&context, call, request = std::move(request), known = Identify(context, *call)](
+            Status status, const State* state) mutable {
+          if (!status.ok()) return FailRead(context, *call, std::move(status));
+          ProposeIfRevisionsExist(*state, call, std::move(request), known);
+        });
+  }
   if ((context.tokens->enabled() && apply::HasRange(request)) ||
       apply::MayBeTooLarge(request, WriteLimitsOf(context))) {
     return context.OnLoop([call, request = std::move(request), known = Identify(context, *call)](

@@ -51,6 +51,8 @@ Status CheckRangeAt(const etcdserverpb::RangeRequest& range, const mvcc::ReadVie
   return {};
 }
 
+}  // namespace
+
 // Checks all that could fail on the path, before anything is changed.
 Status CheckPath(const TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook& leases) {
   std::vector<KeyRange> deleted;  // by the operations so far
@@ -71,6 +73,8 @@ Status CheckPath(const TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook&
     return {};
   });
 }
+
+namespace {
 
 // Begins a ResponseOp, and in it the response in `field` with this header.
 void OpenOperation(ResponseTask& response, unsigned field, std::string_view header) {

@@ -32,6 +32,9 @@ namespace quorate::server::apply {
 Result<Reply> ApplyTxn(TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook& leases,
                        std::size_t response_bytes_max);
 
+// The error with which ApplyTxn would refuse the path. REQUIRES: the path is known.
+Status CheckPath(const TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook& leases);
+
 // Describes the response to a read-only transaction, which is not in the log. REQUIRES: the path is
 // known, and its view is pinned.
 Status DescribeReadTxn(const TxnPath& path, mvcc::Store& store, ResponseTask& response);

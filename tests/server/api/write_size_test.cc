@@ -119,5 +119,23 @@ TEST(NameLengthTest, AUserOrRoleNameThatNoSnapshotCanHoldNeverReachesTheLog) {
   EXPECT_EQ(member.Auth("UserAdd", user), "ok");
 }
 
+// Regression: members of etcd 3.6 applied the put, and outvoted the member that had refused it.
+TEST_F(WriteSizeTest, AWriteThatReadsAtAnImpossibleRevisionNeverReachesTheLog) {
+  etcdserverpb::CompactionRequest compaction;
+  compaction.set_revision(5);
+  ASSERT_EQ(member_.Call("/etcdserverpb.KV/Compact", compaction), "ok");
+  member_.node.log.clear();
+  EXPECT_EQ(Write(Prefix("revision: 4"), 1), errors::Compacted().message);
+  EXPECT_EQ(Write(Prefix("revision: 12"), 1), errors::FutureRevision().message);
+  EXPECT_TRUE(member_.node.log.empty());
+
+  member_.node.before_read = [this] { PutKeys(1, 1); };
+  EXPECT_EQ(Write(Prefix("revision: 12"), 1), "ok") << "the member only had to catch up";
+  EXPECT_EQ(Write(Prefix("revision: 4"), 1, "compare { key: 'none' target: VERSION version: 1 }"),
+            "ok")
+      << "the branch is not taken";
+  EXPECT_THAT(Write(Prefix("revision: 11"), 2), NotApplied());
+}
+
 }  // namespace
 }  // namespace quorate::server::api
