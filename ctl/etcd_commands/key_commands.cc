@@ -82,9 +82,13 @@ cli::Exit Get(cli::Session& session, const GetFlags& flags) {
   if (!request.ok()) return ExitOfBuild(request.error());
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
+  // With --sort-by alone, etcd 3.7 and Quorate 0.3 would stream the keys in a wrong order.
+  const bool sorts = request->sort_order() == etcdserverpb::RangeRequest::NONE &&
+                     request->sort_target() != etcdserverpb::RangeRequest::KEY;
   const auto response =
-      flags.stream ? (*client)->RangeStream(*request, {.timeout = session.CommandTimeout()})
-                   : (*client)->Range(*request);
+      flags.stream && !sorts
+          ? (*client)->RangeStream(*request, {.timeout = session.CommandTimeout()})
+          : (*client)->Range(*request);
   if (!response.ok()) return cli::Exit::Failed(response.error());
   const auto format = session.style().format;
   const bool counts = format == output::Format::kFields ||

@@ -94,9 +94,7 @@ Result<RangeRequest> BuildRange(const GetFlags& flags) {
   // The server returns keys in ascending order anyway. If no order is asked for, it can stop at the
   // limit.
   const bool natural = target == RangeRequest::KEY && order == RangeRequest::ASCEND;
-  // A server refuses to sort a stream, but without an order it overlooks the target.
-  const bool unnamed = flags.stream && order == RangeRequest::NONE && target != RangeRequest::KEY;
-  request.set_sort_order(unnamed ? RangeRequest::ASCEND : natural ? RangeRequest::NONE : order);
+  request.set_sort_order(natural ? RangeRequest::NONE : order);
   request.set_sort_target(target);
   request.set_serializable(flags.consistency == "s");
   request.set_limit(flags.limit);

@@ -136,6 +136,21 @@ void Authenticate(const Context& context, const CallPtr& call,
         std::make_shared<const etcdserverpb::AuthenticateRequest>(std::move(request)), kLeadersMax);
 }
 
+// etcd 3.7 answers everybody, and 3.6 only root. Clients rely on both rules: some take a refusal to
+// mean that they are not root. So the cluster version decides.
+void AuthStatus(const Context& context, const CallPtr& call,
+                etcdserverpb::AuthStatusRequest request) {
+  if (context.cluster->roster()->version < membership::Version{3, 7, 0}) {
+    return ProposeFor(context, call, RequestField::kAuthStatus, request);
+  }
+  context.Read(node::Consistency::kLinearizable, [call](Status status, const State* state) {
+    if (!status.ok()) return call->Fail(std::move(status).error());
+    etcdserverpb::AuthStatusResponse response = state->auth_store().AuthStatus();
+    state->FillHeader(response, state->store->revision());
+    call->Answer(response.SerializeAsString());
+  });
+}
+
 }  // namespace
 
 void RegisterAuth(rpc::Router& router, const Context& context) {
@@ -145,7 +160,7 @@ void RegisterAuth(rpc::Router& router, const Context& context) {
   gate.Unary<Authenticate>("Authenticate", kServed);
   gate.Unary<Propose<RequestField::kAuthEnable, AuthEnableRequest>>("AuthEnable", kServed);
   gate.Unary<Propose<RequestField::kAuthDisable, AuthDisableRequest>>("AuthDisable", kServed);
-  gate.Unary<Propose<RequestField::kAuthStatus, AuthStatusRequest>>("AuthStatus", kServed);
+  gate.Unary<AuthStatus>("AuthStatus", kServed);
 
   gate.Unary<AddUser>("UserAdd", kServed);
   gate.Unary<Propose<RequestField::kAuthUserGet, AuthUserGetRequest>>("UserGet", kServed);

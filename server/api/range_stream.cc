@@ -54,8 +54,6 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     if (!allowed.ok()) return stream_->Finish(allowed);
     caller_ = std::move(*caller);
     request_ = std::move(request);
-    // Without an order, etcd 3.7 would sort each message by itself.
-    request_.clear_sort_target();
     request_.clear_sort_order();
     Continue(state);
   }
@@ -65,12 +63,19 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   }
 
  private:
+  // A target without an order means ascending. Such a range cannot be continued at a key.
+  bool is_sorted() const { return request_.sort_target() != etcdserverpb::RangeRequest::KEY; }
+
   // Begins the next page, unless the client has much to read already.
   void Continue(const State& state) {
     waits_ = stream_->buffered_bytes() > kUnreadPagesBytesMax;
     if (waits_ || stream_->cancelled()) return;
     mvcc::RangeQuery query = mvcc::RangeQuery::FromProto(request_);
-    query.page_bytes = kPageBytes;
+    if (is_sorted()) {
+      query.bytes_max = mvcc::kAnswerBytesMax;
+    } else {
+      query.page_bytes = kPageBytes;
+    }
     auto page = state.store->StartRange(query);
     if (!page.ok()) return stream_->Finish(page.error());
     ReadQueue::Run(
@@ -94,6 +99,10 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     if (!unchanged.ok()) return stream_->Finish(unchanged);
     if (revision_ == Revision{}) revision_ = page.revision;
     if (request_.revision() <= 0) request_.set_revision(revision_.value);
+    if (is_sorted()) {
+      rows_ = std::move(page.body);  // with `more` and the count
+      return End(state);
+    }
     count_ += page.count;
     if (request_.count_only()) return End(state);
     rows_ = std::move(page.body);

@@ -6,6 +6,8 @@
 // pages. So a slow client costs little memory, and delays no compaction; but if a compaction
 // removes the revision meanwhile, the stream ends with etcd's error for that.
 //
+// A range with a sort target other than the key is sent as one message, within the limits of Range.
+//
 // Thread: net-N for the request; the rest on the raft+apply loop.
 // Source: etcd 3.7 server/etcdserver/v3_server.go (rangeStream), api/v3rpc/key.go (checks).
 #pragma once

@@ -374,6 +374,7 @@ TEST(EtcdctlTest, AStreamedGetPrintsWhatGetPrints) {
            {"get", "", "--prefix", "--count-only", "-w=fields"},
            {"get", "k7", "-w=fields", "--rev=10"},
            {"get", "nothing", "-w=json"},
+           {"get", "k", "--prefix", "--keys-only", "--sort-by=MODIFY"},
            {"get", "k", "--rev=1000"}}) {
     std::vector<std::string> streamed = line;
     streamed.push_back("--stream");

@@ -31,18 +31,6 @@ TEST(OperationsTest, AscendingByKeyIsNotAskedForSoThatTheServerCanStopAtTheLimit
             etcdserverpb::RangeRequest::ASCEND);
 }
 
-// With --sort-by alone, the stream came in the order of the keys.
-TEST(OperationsTest, AStreamThatIsToBeSortedAsksForTheOrderSoThatTheServerRefuses) {
-  EXPECT_EQ(
-      etcd_commands::BuildRange({.words = {"a"}, .sort_by = "value", .stream = true})->sort_order(),
-      etcdserverpb::RangeRequest::ASCEND);
-  EXPECT_EQ(
-      etcd_commands::BuildRange({.words = {"a"}, .sort_by = "key", .stream = true})->sort_order(),
-      etcdserverpb::RangeRequest::NONE);
-  EXPECT_EQ(etcd_commands::BuildRange({.words = {"a"}, .sort_by = "value"})->sort_order(),
-            etcdserverpb::RangeRequest::NONE);
-}
-
 TEST(OperationsTest, MistakesHaveEtcdctlsTextAndExitCode) {
   const auto exit_of = [](const etcd_commands::GetFlags& flags) {
     const cli::Exit exit = etcd_commands::ExitOfBuild(etcd_commands::BuildRange(flags).error());

@@ -491,5 +491,17 @@ TEST_F(LoginTest, IsRefusedWhileAuthenticationIsOff) {
   EXPECT_EQ(Put("b"), kOk) << "anybody may write again";
 }
 
+TEST_F(AccessTest, AClusterOfVersion37TellsEverybodyItsAuthStatus) {
+  member_.node.SetClusterVersion({3, 6, 0});
+  EXPECT_EQ(member_.Auth("AuthStatus", AuthStatusRequest()), kEmpty);
+  ASSERT_EQ(member_.Auth("AuthStatus", AuthStatusRequest(), member_.Login("root")), kOk);
+  const std::string roots = member_.reply;
+  member_.node.SetClusterVersion({3, 7, 0});
+  for (const std::string& token : {std::string(), member_.Login("alice")}) {
+    EXPECT_EQ(member_.Auth("AuthStatus", AuthStatusRequest(), token), kOk);
+    EXPECT_EQ(member_.reply, roots);
+  }
+}
+
 }  // namespace
 }  // namespace quorate::server::api

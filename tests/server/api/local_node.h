@@ -64,6 +64,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   // Drops the posted tasks, as a node that stops does.
   void Stop() { posted_.clear(); }
   const watch::Hub& hub() const { return hub_; }
+  void SetClusterVersion(membership::Version version) { cluster_.SetVersion(version, batch_); }
   void AddMember(std::uint64_t id) {
     const raft::ConfChange change = {
         .id = id, .type = raft::ConfChangeType::kAddNode, .member = MemberId{id}, .context = {}};

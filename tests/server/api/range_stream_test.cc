@@ -112,9 +112,10 @@ TEST_F(RangeStreamTest, MergedMessagesEqualTheRangeResponse) {
   for (const std::string& request :
        {all, all + "limit: 7", all + "limit: 39", all + "limit: 100", all + "count_only: true",
         all + "count_only: true limit: 2", all + "revision: 12", all + "keys_only: true",
-        all + "sort_order: ASCEND", all + "serializable: true", std::string("key: 'k11'"),
-        std::string("key: 'none'"), std::string("key: 'k11' count_only: true"),
-        std::string("key: 'x' range_end: 'y'")}) {
+        all + "sort_order: ASCEND", all + "serializable: true", all + "sort_target: VALUE",
+        all + "sort_target: VALUE limit: 35", all + "sort_target: MOD count_only: true",
+        std::string("key: 'k11'"), std::string("key: 'none'"),
+        std::string("key: 'k11' count_only: true"), std::string("key: 'x' range_end: 'y'")}) {
     Open(request);
     const RangeResponse merged = ReadOn();
     EXPECT_EQ(End(), "ok") << request;
