@@ -10,6 +10,7 @@
 #include "foundation/base/json_text.h"
 #include "foundation/net/endpoint.h"
 #include "operator/api/names.h"
+#include "operator/api/release.h"
 #include "operator/app/etcd_metrics.h"
 #include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/view.h"
@@ -88,6 +89,7 @@ plan::ServerFacts FactsIn(const nlohmann::json& json) {
   facts.learner = kube::Flag(json, "/learner");
   facts.read_only = kube::Flag(json, "/readOnly");
   facts.version = kube::Text(json, "/quorateVersion");
+  facts.storage_version = kube::Text(json, "/clusterVersion");
   facts.revision = kube::Number(json, "/revision");
   return facts;
 }
@@ -132,6 +134,13 @@ void AskForMetrics(http::HttpClient& client, const net::Endpoint& endpoint,
                  const bool report = answer.ok() && answer->status == 200;
                  promise->set_value(report ? ReadEtcdMetrics(answer->body) : MemberReport());
                });
+}
+
+// A learner may not have applied the current cluster version yet, and a downgrade can lower one
+// that was inherited from a newer etcd.
+bool MayChangeClusterVersion(const plan::ServerFacts& reported) {
+  constexpr api::Release kOwnClusterVersion{3, 6, 0};
+  return reported.learner || api::ReleaseOf(reported.storage_version) > kOwnClusterVersion;
 }
 
 bool LacksSpace(const plan::ServerFacts& server) {
@@ -184,7 +193,8 @@ void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& obs
     const bool disk_due = disks && --answer.polls_until_disk < 0;
     if (disk_due) answer.polls_until_disk = kPollsBetweenDiskChecks;
     const bool known = !answer.report.version.empty() && !disk_due && !LacksSpace(*slot.server) &&
-                       !KnowsNoLeader(*slot.server);
+                       !KnowsNoLeader(*slot.server) &&
+                       !MayChangeClusterVersion(answer.report.server);
     if (known || --answer.polls_to_skip > 0) continue;
     asked.emplace_back(container, KnowsNoLeader(*slot.server));
     urls.push_back(slot.pod->endpoint);
@@ -198,13 +208,17 @@ void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& obs
       answer.polls_to_skip = silent && !leaderless ? kPollsToSkip : 0;
       answer.report.disk_free_bytes = answers[i].disk_free_bytes;
       answer.report.disk_total_bytes = answers[i].disk_total_bytes;
+      answer.report.server.log_term = {};
+      answer.report.server.log_index = {};
+      if (silent) continue;
       answer.report.server = answers[i].server;
-      if (!silent) answer.report.version = answers[i].version;
+      answer.report.version = answers[i].version;
     }
   }
   for (const auto& [server, container] : servers) {
     const MemberReport& report = now[container].report;
     server->version = report.version;
+    server->storage_version = report.server.storage_version;
     server->serves_both = report.server.serves_both;
     server->read_only = report.server.read_only;
     if (disks || LacksSpace(*server)) {

@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "foundation/base/bytes.h"
+#include "operator/api/json.h"
 #include "operator/api/names.h"
+#include "operator/api/validate.h"
 #include "operator/api/values.h"
 #include "tests/operator/app/scene.h"
 #include "tests/support/root.h"
@@ -187,6 +189,31 @@ TEST(UpgradeTest, ARestoredMemberOfTheSecondReleaseKeepsServingAndNothingRunsAga
 
 TEST(UpgradeTest, ThreeMembersOfTheSecondReleaseKeepTheirPodsCaAndPasswords) {
   UpgradeUnder(kSecondRelease, "three", 3);
+}
+
+// Etcd 3.7 -> Quorate -> Etcd 3.6 added learners that could never start.
+TEST(UpgradeTest, ASwitchToAnEtcdBelowTheClusterVersionIsRefusedUntilThatIsLowered) {
+  Scene scene;
+  std::string cluster_version = "3.7.0";
+  scene.amend_answer = [&](MemberReport& report) {
+    report.server.storage_version = cluster_version;
+  };
+  scene.Apply(3);
+  ASSERT_TRUE(scene.Until([&] { return scene.Settled(3); }));
+  const auto pods = MemberPods(scene, kFirstRelease);
+  scene.ChangeSpec([](Json& spec) { spec.update({{"server", "Etcd"}, {"version", "3.6.14"}}); });
+  scene.Pass(120);
+  EXPECT_EQ(MemberPods(scene, kFirstRelease), pods);
+  EXPECT_EQ(scene.Condition("Stalled"), "True") << scene.Diagnostics();
+  EXPECT_NE(kube::Text(scene.Cluster(), "/status/message").find("a release of etcd 3.7"),
+            std::string::npos);
+  const auto before = api::FromJson<api::EtcdCluster>(scene.Cluster()).value();
+  api::EtcdCluster advised = before;
+  advised.spec.version = "3.7.4";
+  EXPECT_EQ(api::Describe(api::ValidateChange(before, advised)), "");
+
+  cluster_version = "3.6.0";
+  EXPECT_TRUE(scene.Until([&] { return scene.Names(resources::kEtcdMembers).size() == 4; }, 60));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 // The change passes the gate (gate.h) like any other update.
 #include <string>
 
+#include "operator/api/release.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/succession.h"
 #include "operator/cluster/plan/server_kind.h"
@@ -19,7 +20,28 @@ constexpr const char* kServerRule = "change the server";
 constexpr PlanMaker kChange{kServerRule, api::Operation::kMove};
 constexpr PlanMaker kChangeLater{kServerRule, api::Operation::kNone};  // not in progress
 
+// Quorate members keep the cluster version of the etcd that they replaced, and an older etcd exits
+// when it joins them.
+Verdict RefuseOlderEtcd(const View& view, const MemberView& next) {
+  if (view.spec().server != api::ServerKind::kEtcd) return std::nullopt;
+  for (const MemberView& member : view.members()) {
+    if (!member.voter() || member.server() == nullptr) continue;
+    const api::Release needed = api::ReleaseOf(member.server()->storage_version).Minor();
+    if (needed <= api::ReleaseOf(view.spec().version).Minor()) continue;
+    const std::string minor = std::to_string(needed.major) + "." + std::to_string(needed.minor);
+    Plan wait = kChangeLater.Wait(
+        next.name,
+        "etcd " + view.spec().version + " cannot join, because the cluster version is " + minor,
+        "spec.version to be a release of etcd " + minor +
+            "; you can downgrade once all members run it");
+    wait.hopeless = true;
+    return wait;
+  }
+  return std::nullopt;
+}
+
 Verdict Change(const View& view, const MemberView& member) {
+  if (Verdict refusal = RefuseOlderEtcd(view, member)) return refusal;
   const std::string why = ServerChangeProgress(view) + "; " + member.name + " is replaced next";
   if (Verdict retry = AwaitRetry(view, kChange, member, why)) return retry;
   const bool to_etcd = view.spec().server == api::ServerKind::kEtcd;
