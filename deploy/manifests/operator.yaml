@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 ---
@@ -26,7 +26,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 rules:
@@ -124,7 +124,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -143,7 +143,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -163,7 +163,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 roleRef:
@@ -184,7 +184,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 rules:
@@ -200,7 +200,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 roleRef:
@@ -220,7 +220,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -240,7 +240,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -255,7 +255,7 @@ spec:
       labels:
         app.kubernetes.io/name: quorate-operator
         app.kubernetes.io/instance: quorate-operator
-        app.kubernetes.io/version: "0.3.0"
+        app.kubernetes.io/version: "0.4.0"
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: quorate
       annotations:
@@ -272,7 +272,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: quorate.dev/quorate:0.3.0
+        image: quorate.dev/quorate:0.4.0
         imagePullPolicy: IfNotPresent
         command: [/usr/local/bin/quorate-operator]
         args:
@@ -322,7 +322,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -345,7 +345,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:

@@ -9,6 +9,7 @@
 . "$HERE/old_release.sh"
 OLD_TREE=$(release_tree b7c855ef)
 old_image=$(release_image b7c855ef)
+next_image=$(release_image 92c3de53)
 
 phase_is() { [ "$(look "$1" .status.phase)" = "$2" ]; }
 value_of() { ectl "$1" get "$2" --print-value-only; }
@@ -95,6 +96,7 @@ finished() { kn get etcdrestores,etcdtasks,etcdbackups -o json | jq -c '.items[]
 finished >"$LOGS/finished.txt"
 
 tell "--- helm upgrade: no member restarts, and nothing runs again"
+load_image "$next_image"
 load_current_image
 leader=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator" --reuse-values
@@ -132,9 +134,11 @@ expect_equal "the restored key" "after the upgrade" "$(value_of one data)"
 
 tell "--- the members are updated when the spec says so"
 start_writer three writer
-update_members "$VERSION" one three
-wait_ready one 1
-wait_ready three 3
+for next in 0.3.0 "$VERSION"; do
+  update_members "$next" one three
+  wait_ready one 1
+  wait_ready three 3
+done
 stop_writer
 expect_equal "the key of the single member" "after the upgrade" "$(value_of one data)"
 ectl one put data "after the update" >/dev/null
