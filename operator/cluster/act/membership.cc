@@ -28,12 +28,12 @@ const Member* FindById(const MemberListResponse& list, MemberId id) {
 }
 
 // etcd refuses some changes only for a moment: peer connections are younger than five seconds, or a
-// learner is not quite up to date. That is no failure; the step is planned again.
+// learner is not quite up to date. That is no failure; the step is planned again. A promotion can
+// be refused for minutes while the learner's data is compared, so the status must show that wait.
 Error Refused(const Error& error, const std::string& what) {
-  for (const char* text : {"unhealthy cluster", "in sync with leader"}) {
-    if (error.message.find(text) == std::string::npos) continue;
-    return {Code::kAborted, what + ": " + error.message};
-  }
+  const auto says = [&](const char* text) { return error.message.find(text) != std::string::npos; };
+  if (says("unhealthy cluster")) return {Code::kAborted, what + ": " + error.message};
+  if (says("in sync with leader")) return {Code::kFailedPrecondition, error.message};
   return Annotate(error, what);
 }
 

@@ -36,6 +36,28 @@ TEST(OperatorStoryTest, GrowsFromOneToThreeToFiveAndBackToThree) {
   EXPECT_EQ(world.Violations(), "");
 }
 
+TEST(OperatorStoryTest, ARefusedPromotionIsShownAndRetriedPromptly) {
+  World world;
+  Form(world, 1);
+  const Failure refusal{
+      .name = "etcdserver: can only promote a learner member which is in sync with leader",
+      .code = Code::kFailedPrecondition};
+  world.faults().fails = [&](const ExternalCall& call) {
+    return call.site == "MemberPromote" ? &refusal : nullptr;
+  };
+  world.Apply(3);
+  world.Pass(300);
+  EXPECT_TRUE(kube::Text(world.Cluster(), "/status/plan/waitingFor").ends_with(refusal.name))
+      << world.Diagnostics();
+  const auto ids = world.Ids();
+  EXPECT_EQ(ids.size(), 2U);
+  world.faults().fails = {};
+  world.Pass(3);
+  EXPECT_EQ(kube::Number(world.Cluster(), "/status/voters"), 2);
+  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
+  for (const auto& [name, id] : ids) EXPECT_EQ(world.Ids()[name], id);
+}
+
 TEST(OperatorStoryTest, ASettledClusterCostsNoWrites) {
   World world;
   Form(world, 3);
