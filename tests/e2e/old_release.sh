@@ -99,10 +99,13 @@ all_ready() {
 }
 
 # update_members VERSION CLUSTER...: a rolling update, until every member runs that version.
-update_members() {
-  local version=$1 name
-  shift
-  runs() { status_of "$1" .status.currentVersion | grep -x "$version" >/dev/null; }
-  for name in "$@"; do kn patch etcdcluster "$name" --type=merge -p "{\"spec\": {\"version\": \"$version\"}}" >/dev/null; done
+update_members() { patch_members "{\"version\": \"$1\"}" "$@"; }
+
+# patch_members SPEC_JSON VERSION CLUSTER...: the same for any change of the spec.
+patch_members() {
+  local spec=$1 version=$2 name
+  shift 2
+  runs() { [ "$(status_of "$1" '.status.currentVersion, .status.members[].version' | sort -u)" = "$version" ]; }
+  for name in "$@"; do kn patch etcdcluster "$name" --type=merge -p "{\"spec\": $spec}" >/dev/null; done
   for name in "$@"; do wait_for "all members of $name run $version" 300 runs "$name"; done
 }
