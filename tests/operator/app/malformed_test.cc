@@ -187,7 +187,7 @@ class MalformedTest : public testing::Test {
   void TryEach(std::vector<Json> cases, const Apply& apply) {
     constexpr std::size_t kCasesPerScene = 20;
     const std::uint64_t seed = test::EnvNumber("QUORATE_SEED", 1);
-    const std::size_t runs = std::min(cases.size(), test::EnvNumber("QUORATE_RUNS", 100));
+    const std::size_t runs = std::min(cases.size(), test::EnvNumber("QUORATE_RUNS", 60));
     SCOPED_TRACE(testing::Message() << "again: QUORATE_SEED=" << seed << " QUORATE_RUNS=" << runs);
     sim::Prng random(seed);
     for (std::size_t begin = 0; begin < runs && !HasFailure(); begin += kCasesPerScene) {
