@@ -92,14 +92,16 @@ TEST(LaterDefaultsTest, NoneChangesWhatTheObjectsOfTheFirstReleaseDo) {
   }
 }
 
-TEST(LaterDefaultsTest, NoneAppearsInTheObjectsOfTheSecondRelease) {
-  const Defaults before = FieldsOfRelease("b7c855ef");
-  ASSERT_EQ(before.at("etcdclusters.spec.tls.caOverlap"), R"("24h")");
-  Defaults added;
-  for (const std::string& kind : Plurals()) {
-    FillIn(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", before, added);
+TEST(LaterDefaultsTest, NoneAppearsInTheObjectsOfLaterReleases) {
+  for (const char* commit : {"b7c855ef", "92c3de53"}) {
+    const Defaults before = FieldsOfRelease(commit);
+    ASSERT_EQ(before.at("etcdclusters.spec.tls.caOverlap"), R"("24h")");
+    Defaults added;
+    for (const std::string& kind : Plurals()) {
+      FillIn(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", before, added);
+    }
+    EXPECT_EQ(added, Defaults()) << commit;
   }
-  EXPECT_EQ(added, Defaults());
 }
 
 void CollectFields(const Json& schema, const std::string& path, std::set<std::string>& fields) {
@@ -118,7 +120,7 @@ TEST(ReleasedFieldsTest, EveryFieldOfEveryReleaseStillExists) {
   for (const std::string& kind : Plurals()) {
     CollectFields(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", fields);
   }
-  for (const char* commit : {"3178d3e", "b7c855ef"}) {
+  for (const char* commit : {"3178d3e", "b7c855ef", "92c3de53"}) {
     for (const auto& [field, value] : FieldsOfRelease(commit)) {
       EXPECT_TRUE(fields.contains(field)) << field << " of " << commit << " is gone";
     }

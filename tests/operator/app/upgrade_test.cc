@@ -41,6 +41,8 @@ struct StoredRelease {
 const StoredRelease kFirstRelease{"3178d3e", "default", "http", "2026-12-23T23:51:00Z"};
 const StoredRelease kSecondRelease{"b7c855ef", "upgrade-0-2-13554", "https", "2026-12-26T12:14:00Z",
                                    true};
+const StoredRelease kThirdRelease{"92c3de53", "upgrade-0-3-19950", "https", "2026-12-30T09:12:00Z",
+                                  true};
 
 std::vector<Json> StoredObjects(const StoredRelease& release) {
   std::ifstream file(test::SourceRoot() + "/tests/samples/objects-" + release.commit + ".jsonl");
@@ -189,6 +191,14 @@ TEST(UpgradeTest, ARestoredMemberOfTheSecondReleaseKeepsServingAndNothingRunsAga
 
 TEST(UpgradeTest, ThreeMembersOfTheSecondReleaseKeepTheirPodsCaAndPasswords) {
   UpgradeUnder(kSecondRelease, "three", 3);
+}
+
+TEST(UpgradeTest, ARestoredMemberOfTheThirdReleaseKeepsServingAndNothingRunsAgain) {
+  UpgradeUnder(kThirdRelease, "one", 1);
+}
+
+TEST(UpgradeTest, ThreeMembersOfTheThirdReleaseKeepTheirPodsCaAndPasswords) {
+  UpgradeUnder(kThirdRelease, "three", 3);
 }
 
 // Etcd 3.7 -> Quorate -> Etcd 3.6 added learners that could never start.
