@@ -56,6 +56,22 @@ std::string WithoutBlanks(const std::string& text) {
   return text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin);
 }
 
+void ProposeMember(const Context& context, const CallPtr& call, const Member& member) {
+  raft::ConfChange change = MakeChange(
+      context,
+      member.is_learner ? raft::ConfChangeType::kAddLearnerNode : raft::ConfChangeType::kAddNode,
+      member.id);
+  membership::ChangeContext addition{.member = member};
+  if (member.is_learner) addition.max_learners = context.cluster->max_learners();
+  change.context = membership::ToJson(addition);
+  context.node->ProposeConfChange(std::move(change), [&context, call, member](Status status) {
+    if (!status.ok()) return call->Fail(std::move(status).error());
+    auto response = MakeResponse<etcdserverpb::MemberAddResponse>(context);
+    FillMember(member, response.mutable_member());
+    call->Reply(response.SerializeAsString());
+  });
+}
+
 void AddMember(const Context& context, const CallPtr& call, const Member& member) {
   if (context.limits.strict_reconfig_check) {
     const auto check = member.is_learner ? membership::CheckAddLearner : membership::CheckAddVoter;
@@ -63,16 +79,14 @@ void AddMember(const Context& context, const CallPtr& call, const Member& member
         check(context.cluster->roster()->List(), context.environment->liveness());
     if (!allowed.ok()) return call->Fail(allowed.error());
   }
-  raft::ConfChange change = MakeChange(
-      context,
-      member.is_learner ? raft::ConfChangeType::kAddLearnerNode : raft::ConfChangeType::kAddNode,
-      member.id);
-  change.context = ContextOf(member);
-  context.node->ProposeConfChange(std::move(change), [&context, call, member](Status status) {
+  if (!member.is_learner || context.cluster->CheckNewLearner(member).ok()) {
+    return ProposeMember(context, call, member);
+  }
+  // This member may not yet have applied the promotion or removal that makes room.
+  context.node->Read(node::Consistency::kLinearizable, [&context, call, member](Status status) {
+    if (status.ok()) status = context.cluster->CheckNewLearner(member);
     if (!status.ok()) return call->Fail(std::move(status).error());
-    auto response = MakeResponse<etcdserverpb::MemberAddResponse>(context);
-    FillMember(member, response.mutable_member());
-    call->Reply(response.SerializeAsString());
+    ProposeMember(context, call, member);
   });
 }
 

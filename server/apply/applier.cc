@@ -154,8 +154,14 @@ ChangeOutcome Applier::ApplyConfChange(const raft::Entry& entry, raft::ConfChang
       outcome.status = parsed.error();
     }
   }
-  if (outcome.status.ok() && !again) outcome.status = state_.cluster.Validate(change, context);
-  if (outcome.status.ok() && !again) state_.cluster.Apply(change, context, state_.batch);
+  if (outcome.status.ok() && !again) {
+    outcome.status = state_.cluster.Validate(change, context);
+    if (outcome.status.ok()) {
+      state_.cluster.Apply(change, context, state_.batch);
+    } else {
+      state_.cluster.NoteRefused(change, context, state_.batch);
+    }
+  }
   QUORATE_CRASH_SITE("apply.after_change");
   outcome.removed_self = outcome.status.ok() && change.member == identity_.member &&
                          change.type == raft::ConfChangeType::kRemoveNode;

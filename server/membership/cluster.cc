@@ -13,12 +13,16 @@ using raft::ConfChangeType;
 using storage::Family;
 
 constexpr std::string_view kRemovedValue = "removed";
+constexpr std::string_view kRefusedLearnerPrefix = "c/refusedLearner/";
 
 std::string MemberKey(MemberId id) {
   return std::string(storage::kMemberPrefix) + ToHex(id.value);
 }
 std::string RemovedKey(MemberId id) {
   return std::string(storage::kRemovedMemberPrefix) + ToHex(id.value);
+}
+std::string RefusedLearnerKey(MemberId id) {
+  return std::string(kRefusedLearnerPrefix) + ToHex(id.value);
 }
 
 bool SharesPeerUrl(const Roster& roster, const Member& member) {
@@ -48,7 +52,7 @@ Status ValidateAdd(const Roster& roster, const raft::ConfChange& change,
   if (context.member.is_learner) {
     const auto learners = std::count_if(roster.members.begin(), roster.members.end(),
                                         [](const auto& m) { return m.second.is_learner; });
-    if (static_cast<std::size_t>(learners) >= max_learners) {
+    if (static_cast<std::size_t>(learners) >= context.max_learners.value_or(max_learners)) {
       return errors::TooManyLearners();
     }
   }
@@ -100,16 +104,22 @@ Cluster::Cluster(ClusterId id, std::size_t max_learners) : max_learners_(max_lea
   roster_ = std::move(roster);
 }
 
+Status Cluster::CheckNewLearner(const Member& learner) const {
+  return ValidateAdd(*roster(), {.member = learner.id}, {.member = learner}, max_learners_);
+}
+
 Status Cluster::Load(const storage::Reader& store) {
+  refused_learners_.clear();
   auto next = std::make_shared<Roster>();
   next->cluster_id = roster()->cluster_id;
   const auto cursor = store.Scan(Family::kMember, "", "");
   for (; cursor->Valid(); cursor->Next()) {
     const std::string_view key = cursor->key();
-    if (key.starts_with(storage::kMemberPrefix)) {
+    const bool refused = key.starts_with(kRefusedLearnerPrefix);
+    if (refused || key.starts_with(storage::kMemberPrefix)) {
       auto member = ParseMember(cursor->value());
       if (!member.ok()) return Error{Code::kDataLoss, member.error().message};
-      next->members[member->id] = std::move(*member);
+      (refused ? refused_learners_ : next->members)[member->id] = std::move(*member);
     } else if (key.starts_with(storage::kRemovedMemberPrefix)) {
       const auto id = ParseHex(key.substr(storage::kRemovedMemberPrefix.size()));
       if (!id) return Error{Code::kDataLoss, "removed member: bad id " + std::string(key)};
@@ -133,6 +143,7 @@ Status Cluster::Validate(const raft::ConfChange& change, const ChangeContext& co
   switch (change.type) {
     case ConfChangeType::kAddNode:
     case ConfChangeType::kAddLearnerNode:
+      if (context.is_promote && refused_learners_.contains(change.member)) return {};
       return ValidateAdd(*current, change, context, max_learners_);
     case ConfChangeType::kRemoveNode:
       return ValidateRemove(*current, change.member);
@@ -158,6 +169,10 @@ void Cluster::Apply(const raft::ConfChange& change, const ChangeContext& context
   } else if (context.takes_back || !next->removed.contains(id)) {
     if (next->removed.erase(id) != 0) batch.Delete(Family::kMember, RemovedKey(id));
     Member& member = next->members[id];
+    if (auto refused = refused_learners_.extract(id)) {
+      member = std::move(refused.mapped());
+      batch.Delete(Family::kMember, RefusedLearnerKey(id));
+    }
     if (context.is_promote) {
       member.is_learner = false;
     } else if (change.type == ConfChangeType::kUpdateNode) {
@@ -172,14 +187,37 @@ void Cluster::Apply(const raft::ConfChange& change, const ChangeContext& context
   Publish(std::move(next));
 }
 
+void Cluster::NoteRefused(const raft::ConfChange& change, const ChangeContext& context,
+                          storage::Batch& batch) {
+  const MemberId id = change.member;
+  const auto current = roster();
+  if (current->members.contains(id) || current->removed.contains(id)) return;
+  if (change.type == ConfChangeType::kAddLearnerNode && context.member.id == id) {
+    refused_learners_[id] = context.member;
+  }
+  const auto found = refused_learners_.find(id);
+  if (found == refused_learners_.end()) return;
+  if (change.type == ConfChangeType::kRemoveNode) {
+    refused_learners_.erase(found);
+    batch.Delete(Family::kMember, RefusedLearnerKey(id));
+    return;
+  }
+  if (change.type == ConfChangeType::kUpdateNode)
+    found->second.peer_urls = context.member.peer_urls;
+  batch.Put(Family::kMember, RefusedLearnerKey(id), ToJson(found->second));
+}
+
 void Cluster::SetAttributes(MemberId id, const std::string& name,
                             const std::vector<std::string>& client_urls, storage::Batch& batch) {
   auto next = std::make_shared<Roster>(*roster());
-  const auto found = next->members.find(id);
-  if (found == next->members.end()) return;
+  const bool refused = refused_learners_.contains(id);
+  auto& members = refused ? refused_learners_ : next->members;
+  const auto found = members.find(id);
+  if (found == members.end()) return;
   found->second.name = name;
   found->second.client_urls = client_urls;
-  batch.Put(Family::kMember, MemberKey(id), ToJson(found->second));
+  batch.Put(Family::kMember, refused ? RefusedLearnerKey(id) : MemberKey(id),
+            ToJson(found->second));
   Publish(std::move(next));
 }
 

@@ -5,10 +5,17 @@
 // batch that makes it durable. Other threads read a Roster: an immutable copy that is replaced
 // whole.
 //
+// An entry that adds a learner carries the limit that applies to it. etcd and releases before 0.4.0
+// write none: they commit the entry, and each member refuses it by its own --max-learners. Only the
+// same flag can repeat that decision, and it may have changed since. So a refused learner is
+// remembered. No client learns the id of a learner that the cluster refused, so a later promotion
+// proves that the cluster accepted it, and makes it a voter here too.
+//
 // Invariants: an id that was removed comes back only by --force-new-cluster; ids and peer URLs are
 // unique among members.
-// Thread: roster() from any; everything else on the raft+apply loop.
-// Source: etcd server/etcdserver/api/membership/cluster.go (rules and error texts).
+// Thread: roster(), max_learners() and CheckNewLearner() from any; everything else on the
+// raft+apply loop. Source: etcd server/etcdserver/api/membership/cluster.go (rules and error
+// texts).
 #pragma once
 
 #include <map>
@@ -52,6 +59,10 @@ class Cluster {
   // max_learners: --max-learners.
   Cluster(ClusterId id, std::size_t max_learners);
 
+  std::size_t max_learners() const { return max_learners_; }
+  // Whether this member may propose the learner now.
+  Status CheckNewLearner(const Member& learner) const;
+
   // Replaces the content by the rows of a store: at start, and after a snapshot was installed.
   Status Load(const storage::Reader& store);
 
@@ -63,6 +74,10 @@ class Cluster {
   // Makes the change take effect. REQUIRES: Validate is ok. (At bootstrap, and for a change that
   // the store already has, call it without Validate: applying a change twice is harmless.)
   void Apply(const raft::ConfChange& change, const ChangeContext& context, storage::Batch& batch);
+
+  // Call instead of Apply for a committed change that Validate has refused.
+  void NoteRefused(const raft::ConfChange& change, const ChangeContext& context,
+                   storage::Batch& batch);
 
   // A member published its name and client URLs. Ignored for an unknown or removed id.
   void SetAttributes(MemberId id, const std::string& name,
@@ -78,6 +93,7 @@ class Cluster {
   void Publish(std::shared_ptr<const Roster> next);
 
   const std::size_t max_learners_;
+  std::map<MemberId, Member> refused_learners_;
   mutable Mutex mutex_;
   std::shared_ptr<const Roster> roster_ QUORATE_GUARDED_BY(mutex_);
 };

@@ -116,13 +116,18 @@ std::string ToJson(const ChangeContext& context) {
   Json json = ToObject(context.member);
   json["isPromote"] = context.is_promote;
   if (context.takes_back) json["takesBack"] = true;
+  if (context.max_learners) json["maxLearners"] = *context.max_learners;
   return DumpAsGo(json);
 }
 
 Result<ChangeContext> ParseChangeContext(std::string_view json) {
   return Parsed(json, "membership change", [](const Json& object) {
-    return ChangeContext{FromObject(object), object.value("isPromote", false),
-                         object.value("takesBack", false)};
+    ChangeContext context{FromObject(object), object.value("isPromote", false),
+                          object.value("takesBack", false)};
+    if (const auto limit = object.find("maxLearners"); limit != object.end()) {
+      context.max_learners = limit->get_ref<const Json::number_unsigned_t&>();
+    }
+    return context;
   });
 }
 

@@ -5,6 +5,8 @@
 // are etcd's, byte for byte.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,6 +44,9 @@ struct ChangeContext {
   bool is_promote = false;
   // --force-new-cluster: the member comes back although it was removed. etcd has no such changes.
   bool takes_back = false;
+  // The proposer's --max-learners, so that all members judge a new learner by the same limit. etcd
+  // and releases before 0.4.0 neither write nor read it.
+  std::optional<std::uint64_t> max_learners = std::nullopt;
 };
 std::string ToJson(const ChangeContext& context);
 Result<ChangeContext> ParseChangeContext(std::string_view json);

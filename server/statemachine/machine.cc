@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
 #include "foundation/base/site.h"
 #include "server/snapshot/conf_state.h"
@@ -111,7 +112,14 @@ node::Outcome Machine::Apply(const raft::Entry& entry) {
 }
 
 node::ChangeOutcome Machine::ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) {
-  return applier_->ApplyConfChange(entry, std::move(change));
+  const MemberId member = change.member;
+  node::ChangeOutcome outcome = applier_->ApplyConfChange(entry, std::move(change));
+  if (!outcome.status.ok()) {
+    log::Warn("refused a committed membership change", {{"index", entry.index},
+                                                        {"member", ToHex(member.value)},
+                                                        {"error", outcome.status.error().message}});
+  }
+  return outcome;
 }
 
 void Machine::SetConfState(const raft::ConfState& state) {

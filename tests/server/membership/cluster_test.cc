@@ -23,6 +23,7 @@ class ClusterTest : public testing::Test {
   std::string Try(ConfChangeType type, const ChangeContext& context) {
     const ConfChange change = Change(type, context.member.id.value);
     if (const Status status = cluster_.Validate(change, context); !status.ok()) {
+      cluster_.NoteRefused(change, context, batch_);
       return status.error().message;
     }
     cluster_.Apply(change, context, batch_);
@@ -116,6 +117,42 @@ TEST_F(ClusterTest, ComesBackFromItsRows) {
   EXPECT_EQ(loaded.roster()->List(), cluster_.roster()->List());
   EXPECT_EQ(loaded.roster()->removed, cluster_.roster()->removed);
   EXPECT_EQ(loaded.roster()->version, (Version{3, 6, 0}));
+}
+
+TEST_F(ClusterTest, TheLimitInTheEntryDecidesAboutALearner) {
+  Try(ConfChangeType::kAddNode, Context(1, "http://a:1"));
+  const auto add = [this](std::uint64_t id, std::uint64_t limit) {
+    ChangeContext context = Context(id, "http://b:" + std::to_string(id), true);
+    context.max_learners = limit;
+    return Try(ConfChangeType::kAddLearnerNode, *ParseChangeContext(ToJson(context)));
+  };
+  EXPECT_NE(add(2, 0), "ok");
+  EXPECT_EQ(add(3, 2), "ok");
+  EXPECT_EQ(add(4, 2), "ok");
+  EXPECT_EQ(add(5, 2), "etcdserver: too many learner members in cluster");
+}
+
+// The entries are etcd's, whose members have a higher --max-learners than this one.
+TEST_F(ClusterTest, APromotionProvesThatTheClusterAcceptedARefusedLearner) {
+  Try(ConfChangeType::kAddNode, Context(1, "http://a:1"));
+  Try(ConfChangeType::kAddLearnerNode, Context(2, "http://b:1", true));
+  EXPECT_NE(Try(ConfChangeType::kAddLearnerNode, Context(3, "http://c:1", true)), "ok");
+  EXPECT_NE(Try(ConfChangeType::kAddLearnerNode, Context(4, "http://d:1", true)), "ok");
+  Try(ConfChangeType::kUpdateNode, Context(3, "http://c:2"));
+  Try(ConfChangeType::kRemoveNode, Context(4, ""));
+  cluster_.SetAttributes(MemberId{3}, "c", {}, batch_);
+  storage::MemoryBackend store(std::make_shared<storage::MemoryStorage>());
+  ASSERT_TRUE(store.Commit(batch_, {LogIndex{1}, Term{1}}).ok());
+  ASSERT_TRUE(cluster_.Load(store).ok());
+  EXPECT_EQ(cluster_.roster()->members.size(), 2U);
+
+  const auto promote = [this](std::uint64_t id) {
+    return Try(ConfChangeType::kAddNode, {.member = {.id = MemberId{id}}, .is_promote = true});
+  };
+  ASSERT_EQ(promote(3), "ok");
+  EXPECT_EQ(*cluster_.roster()->Find(MemberId{3}),
+            (Member{MemberId{3}, {"http://c:2"}, false, "c", {}}));
+  EXPECT_EQ(promote(4), "etcdserver: member not found");
 }
 
 }  // namespace
