@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "server/membership/member.h"
+#include "server/raft/config.h"
 #include "server/wire/raftpb.h"
 
 namespace quorate::server::boot {
@@ -13,18 +15,13 @@ using raft::ConfChange;
 using raft::ConfChangeType;
 
 // The members of the cluster once every entry is applied.
-Result<std::set<MemberId>> MembersAt(const raft::ConfState& state, LogIndex applied,
-                                     const std::vector<raft::Entry>& entries) {
-  std::set<MemberId> members(state.voters.begin(), state.voters.end());
-  members.insert(state.learners.begin(), state.learners.end());
+Result<raft::Config> MembersAt(const raft::ConfState& state, LogIndex applied,
+                               const std::vector<raft::Entry>& entries) {
+  raft::Config members = TRY(raft::Config::From(state));
   for (const raft::Entry& entry : entries) {
     if (entry.index <= applied || entry.type != raft::EntryType::kConfChange) continue;
     const ConfChange change = TRY(wire::DecodeConfChange(entry.data.view()));
-    if (change.type == ConfChangeType::kRemoveNode) {
-      members.erase(change.member);
-    } else if (change.type != ConfChangeType::kUpdateNode) {
-      members.insert(change.member);
-    }
+    if (auto after = members.After(change); after.ok()) members = std::move(*after);
   }
   return members;
 }
@@ -48,16 +45,20 @@ Result<ForcedLog> ForceNewCluster(MemberId self, const raft::ConfState& conf_sta
   if (!entries.empty()) last = std::max(last, entries.back().index);
   forced.hard_state = hard_state;
   forced.hard_state.term = std::max(hard_state.term, applied_term);
-  const std::set<MemberId> members = TRY(MembersAt(conf_state, applied, entries));
+  const raft::Config config = TRY(MembersAt(conf_state, applied, entries));
+  std::set<MemberId> members(config.voters().begin(), config.voters().end());
+  members.insert(config.learners().begin(), config.learners().end());
   LogIndex next = last + 1;
   const auto append = [&](const ConfChange& change) {
     forced.appended.push_back(MakeEntry(next, forced.hard_state.term, change));
     ++next;
   };
-  if (!members.contains(self)) {
-    membership::ChangeContext context{.takes_back = true};
+  // This comes first, because the last voter cannot be removed.
+  if (!config.IsVoter(self)) {
+    const bool is_learner = config.IsLearner(self);
+    membership::ChangeContext context{.is_promote = is_learner, .takes_back = !is_learner};
     context.member.id = self;
-    context.member.peer_urls = {"http://localhost:2380"};
+    if (!is_learner) context.member.peer_urls = {"http://localhost:2380"};
     append(
         {.type = ConfChangeType::kAddNode, .member = self, .context = membership::ToJson(context)});
   }

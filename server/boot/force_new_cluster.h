@@ -3,6 +3,7 @@
 // This is for a cluster whose other members are gone for good. Everything in the log counts as
 // committed, and the log continues with committed removals of all other members. The member and the
 // cluster keep their ids. A member that was removed comes back: its data may be all that is left.
+// For the same reason a learner is promoted.
 //
 // etcd cuts off the entries that this member does not know to be committed. But a leader answers a
 // client before it tells its followers the new commit index, so such an entry may be an
