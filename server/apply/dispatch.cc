@@ -98,11 +98,11 @@ Result<Reply> Dispatch(const Request& request, State& state) {
       return ApplyAuthRequest(request, state);
 
     // These have no effect on any member, and no client waits for one here.
+    case RequestField::kV2:  // Decode has translated those that have one
     case RequestField::kRange:
     case RequestField::kDowngradeVersionTest:
       return Reply{.revision = state.store.revision()};
 
-    case RequestField::kV2:  // Decode has translated it
     case RequestField::kNone:
       break;
   }
@@ -116,9 +116,12 @@ Status Decode(std::string_view entry, Request* request) {
   const RequestField field = FieldOf(entry);
   if (field == RequestField::kV2) {
     request->message = TRY(TranslateV2(entry));
-    request->field = request->message->has_cluster_version_set()
-                         ? RequestField::kClusterVersionSet
-                         : RequestField::kClusterMemberAttrSet;
+    request->field = field;
+    if (request->message->has_cluster_version_set()) {
+      request->field = RequestField::kClusterVersionSet;
+    } else if (request->message->has_cluster_member_attr_set()) {
+      request->field = RequestField::kClusterMemberAttrSet;
+    }
     return {};
   }
   if (const auto bytes = MessageOf(entry, RequestField::kPut)) {

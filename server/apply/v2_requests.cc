@@ -6,6 +6,7 @@
 #include "server/apply/request.h"
 #include "server/apply/state.h"
 #include "server/membership/member.h"
+#include "server/membership/v2_store.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -37,6 +38,11 @@ Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry) {
   const Error unsupported =
       Unsupported("a request of the v2 store (" + old.method() + " " + old.path() + ")");
   request.Clear();
+  if (old.method() == "QGET" || old.method() == "SYNC") return request;
+  if (old.path().starts_with("/1") || old.path().starts_with("/2")) {
+    if (old.method() == "DELETE") return request;
+    return membership::V2DataError(old.path());
+  }
   if (old.method() != "PUT") return unsupported;
   if (old.path() == kVersionPath) {
     request.mutable_cluster_version_set()->set_ver(old.val());

@@ -14,8 +14,10 @@
 
 namespace quorate::server::apply {
 
-// Translates the entry into the request that newer members write for the same change. Errors: it is
-// any other request of that store, or none at all. REQUIRES: FieldOf(entry) is kV2.
+// Translates the entry into the request that newer members write for the same change. The result is
+// empty for a read (QGET), and for an expiry (SYNC) or deletion of keys, of which this member has
+// none. Errors: it is any other request of that store, or none at all.
+// REQUIRES: FieldOf(entry) is kV2.
 Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry);
 
 }  // namespace quorate::server::apply

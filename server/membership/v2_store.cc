@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::server::membership {
@@ -58,6 +59,46 @@ Json MembersOf(const Roster& roster, Tree& tree) {
   return members;
 }
 
+const nlohmann::json& ObjectAt(const nlohmann::json& parent, const char* name) {
+  static const nlohmann::json kEmpty = nlohmann::json::object();
+  const auto found = parent.find(name);
+  return found != parent.end() && found->is_object() ? *found : kEmpty;
+}
+
+const nlohmann::json& ChildrenOf(const nlohmann::json& node) {
+  return ObjectAt(node, "Children");
+}
+
+std::string FileValue(const nlohmann::json& directory, const char* name) {
+  const nlohmann::json& file = ObjectAt(ChildrenOf(directory), name);
+  const auto value = file.find("Value");
+  return value != file.end() && value->is_string() ? value->get<std::string>() : "";
+}
+
+// Keys are below /1. The directories of users and roles below /2 stay when they become empty.
+Status CheckNoClientData(const nlohmann::json& top) {
+  const nlohmann::json& keys = ChildrenOf(ObjectAt(top, "1"));
+  if (!keys.empty()) return V2DataError("/1/" + keys.begin().key());
+  for (const auto& [name, node] : ChildrenOf(ObjectAt(top, "2")).items()) {
+    if (!ChildrenOf(node).empty()) return V2DataError("/2/" + name);
+  }
+  return {};
+}
+
+Result<Member> ReadV2Member(const std::string& name, const nlohmann::json& node) {
+  const Error malformed{Code::kDataLoss, "the v2 store has a malformed member " + name};
+  const auto id = ParseHex(name);
+  const std::string raft = FileValue(node, "raftAttributes");
+  if (!id || !raft.starts_with('{')) return malformed;
+  auto member = ParseMember("{\"id\":" + std::to_string(*id) + "," + raft.substr(1));
+  if (!member.ok()) return malformed;
+  if (auto published = ParseAttributes(FileValue(node, "attributes")); published.ok()) {
+    member->name = std::move(published->name);
+    member->client_urls = std::move(published->client_urls);
+  }
+  return member;
+}
+
 }  // namespace
 
 std::string ToV2Store(const Roster& roster) {
@@ -84,6 +125,33 @@ std::string ToV2Store(const Roster& roster) {
   store["Stats"] = Json::object();
   store["CurrentVersion"] = 2;
   return DumpJson(store);
+}
+
+Result<std::optional<Roster>> ParseV2Store(std::string_view json) {
+  if (!CheckNesting(json).ok()) return V2DataError("deeply nested keys");
+  const nlohmann::json store = ParseJson(json);
+  const nlohmann::json& top = ChildrenOf(ObjectAt(store, "Root"));
+  TRY(CheckNoClientData(top));
+  const nlohmann::json& cluster = ObjectAt(top, "0");
+  Roster roster;
+  for (const auto& [name, node] : ChildrenOf(ObjectAt(ChildrenOf(cluster), "members")).items()) {
+    const Member member = TRY(ReadV2Member(name, node));
+    roster.members[member.id] = member;
+  }
+  if (roster.members.empty()) return std::optional<Roster>();
+  for (const auto& item : ChildrenOf(ObjectAt(ChildrenOf(cluster), "removed_members")).items()) {
+    if (const auto id = ParseHex(item.key())) roster.removed.insert(MemberId{*id});
+  }
+  roster.version = ParseVersion(FileValue(cluster, "version"));
+  return std::optional(std::move(roster));
+}
+
+Error V2DataError(std::string_view path) {
+  return {Code::kUnimplemented,
+          "etcd's v2 store is in use (" + std::string(path) +
+              "), and Quorate has none; delete the v2 data with etcd 3.5, and run it without "
+              "--enable-v2 until it has compacted its log, or move only the v3 data with "
+              "`etcdctl snapshot save` and `etcdutl snapshot restore`"};
 }
 
 }  // namespace quorate::server::membership

@@ -8,18 +8,28 @@
 //   /1                             an empty directory
 //
 // etcd 3.6 restores its v2 store from this text, but takes the members from the database that
-// follows.
+// follows. Up to etcd 3.5 this text is what counts: 3.5.1 to 3.5.19 never update a member's row in
+// the database after adding it.
 //
 // Thread: any; pure.
 // Source: etcd server/etcdserver/api/v2store and api/membership/storev2.go.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "server/membership/cluster.h"
 
 namespace quorate::server::membership {
 
 std::string ToV2Store(const Roster& roster);
+
+// Reads the members, the removed ids and the version. nullopt: the text is no v2 store, or has no
+// members. Errors: V2DataError if clients have keys, users or roles in it; kDataLoss.
+Result<std::optional<Roster>> ParseV2Store(std::string_view json);
+
+// The refusal of v2 data at this path, with advice. Its code is kUnimplemented.
+Error V2DataError(std::string_view path);
 
 }  // namespace quorate::server::membership

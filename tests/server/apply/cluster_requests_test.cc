@@ -85,11 +85,20 @@ TEST_F(V2RequestsTest, ItMayBeWrappedInAV3Request) {
   EXPECT_EQ(machine_.cluster().roster()->version, (membership::Version{3, 5, 0}));
 }
 
+// GET /health on an etcd 3.5 with --enable-v2 commits a QGET, which stopped every Quorate member.
+TEST_F(V2RequestsTest, RequestsThatStoreNothingAreSkipped) {
+  for (const char* method : {"QGET", "SYNC", "DELETE"}) {
+    etcdserverpb::Request request = Put("/1/key", "");
+    request.set_method(method);
+    EXPECT_TRUE(machine_.ApplyBytes(request.SerializeAsString()).fatal.ok()) << method;
+  }
+}
+
 TEST_F(V2RequestsTest, AnyOtherV2RequestStopsTheProcess) {
-  etcdserverpb::Request sync = Put("", "");
-  sync.set_method("SYNC");
+  etcdserverpb::Request post = Put("/1/queue", "value");
+  post.set_method("POST");
   for (const auto& request :
-       {Put("/1/key", "value"), Put("/0/members/bdae9bbc11dd390d/raftAttributes", "{}"), sync,
+       {Put("/1/key", "value"), Put("/0/members/bdae9bbc11dd390d/raftAttributes", "{}"), post,
         Put("/0/members/bdae9bbc11dd390d/attributes", "no JSON"),
         Put("/0/members/attributes", "{}")}) {
     Machine machine;
