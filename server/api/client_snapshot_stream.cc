@@ -57,7 +57,7 @@ bool ClientSnapshotStream::SendPiece(std::string_view piece) {
   message.reserve(piece.size() + kFieldsBytesMax);
   fields::AppendUnlessZero(message, 2, static_cast<std::int64_t>(remaining_));
   fields::AppendText(message, 3, piece);
-  fields::AppendText(message, 4, membership::kStorageVersion);
+  fields::AppendText(message, 4, storage_version_);
   if (!AwaitBufferSpace()) return false;
   stream_->Send(std::move(message));
   return true;

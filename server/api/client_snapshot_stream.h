@@ -28,8 +28,12 @@ constexpr std::chrono::seconds kSnapshotSendTimeout{60};
 class ClientSnapshotStream final : public SnapshotSink {
  public:
   ClientSnapshotStream(std::shared_ptr<rpc::Stream> stream, std::chrono::nanoseconds timeout,
-                       DurationHistogram* durations = nullptr)
-      : stream_(std::move(stream)), timeout_(timeout), durations_(durations) {}
+                       DurationHistogram* durations = nullptr,
+                       std::optional<membership::Version> cluster_version = std::nullopt)
+      : stream_(std::move(stream)),
+        timeout_(timeout),
+        durations_(durations),
+        storage_version_(membership::StorageVersionAt(cluster_version)) {}
 
   void Begin(std::uint64_t bytes_total, const std::atomic<bool>& enough) override {
     remaining_ = bytes_total;
@@ -49,6 +53,7 @@ class ClientSnapshotStream final : public SnapshotSink {
   const std::shared_ptr<rpc::Stream> stream_;
   const std::chrono::nanoseconds timeout_;
   DurationHistogram* const durations_;  // of complete snapshots; may be null
+  const std::string storage_version_;
   const std::chrono::steady_clock::time_point began_ = net::EventLoop::Now();
   Sha256 digest_;
   std::uint64_t remaining_ = 0;

@@ -153,10 +153,11 @@ std::string_view SinceOf(std::string_view query) {
 std::string VersionJson(const membership::Cluster& cluster, const membership::Version& server) {
   const auto roster = cluster.roster();
   const bool decided = roster->version.has_value();
-  const Json json = {{"etcdserver", server.ToString()},
-                     {"etcdcluster", decided ? roster->version->ToString() : "not_decided"},
-                     {"storage", decided ? std::string(membership::kStorageVersion) : "unknown"},
-                     {"quorate", kQuorateVersion}};
+  const Json json = {
+      {"etcdserver", server.ToString()},
+      {"etcdcluster", decided ? roster->version->ToString() : "not_decided"},
+      {"storage", decided ? membership::StorageVersionAt(roster->version) : "unknown"},
+      {"quorate", kQuorateVersion}};
   return DumpJson(json);
 }
 

@@ -61,7 +61,7 @@ void ReplyStatus(const State& state, const CallPtr& call) {
   response.set_raftterm(status.term.value);
   response.set_raftappliedindex(status.applied.value);
   response.set_islearner(status.is_learner);
-  response.set_storageversion(std::string(membership::kStorageVersion));
+  response.set_storageversion(membership::StorageVersionAt(state.cluster->roster()->version));
   auto& downgrade = *response.mutable_downgradeinfo();  // also without one
   if (const auto target = state.cluster->roster()->downgrade_target) {
     downgrade.set_enabled(true);
@@ -190,8 +190,8 @@ void Downgrade(const Context& context, CallPtr call,
 }
 
 void Snapshot(const Context& context, const StreamPtr& stream) {
-  auto sink = std::make_shared<ClientSnapshotStream>(stream, kSnapshotSendTimeout,
-                                                     &context.usage.snapshots);
+  auto sink = std::make_shared<ClientSnapshotStream>(
+      stream, kSnapshotSendTimeout, &context.usage.snapshots, context.cluster->roster()->version);
   const std::weak_ptr<ClientSnapshotStream> weak = sink;
   stream->OnDrained([weak] {
     if (const auto alive = weak.lock()) alive->Drained();

@@ -40,7 +40,8 @@ Result<Reply> SetClusterVersion(const membershippb::ClusterVersionSetRequest& re
   const auto version = membership::ParseVersion(request.ver());
   if (!version) return state.Fail(Unsupported("the cluster version \"" + request.ver() + "\""));
   state.cluster.SetVersion(*version, state.batch);
-  state.batch.Put(storage::Family::kMeta, storage::kStorageVersion, membership::kStorageVersion);
+  state.batch.Put(storage::Family::kMeta, storage::kStorageVersion,
+                  membership::StorageVersionAt(version));
   return Reply{};
 }
 

@@ -128,6 +128,7 @@ Status Cluster::Load(const storage::Reader& store) {
       next->version = ParseVersion(cursor->value());
     } else if (key == storage::kDowngrade) {
       next->downgrade_target = ParseDowngradeRow(cursor->value());
+      next->has_had_downgrade = true;
     }
   }
   TRY(cursor->status());
@@ -224,6 +225,7 @@ void Cluster::SetAttributes(MemberId id, const std::string& name,
 void Cluster::SetDowngrade(std::optional<Version> target, storage::Batch& batch) {
   auto next = std::make_shared<Roster>(*roster());
   next->downgrade_target = target;
+  next->has_had_downgrade = true;
   batch.Put(Family::kMember, storage::kDowngrade, DowngradeRow(target));
   Publish(std::move(next));
 }

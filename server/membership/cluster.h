@@ -42,6 +42,7 @@ struct Roster {
   std::set<MemberId> removed;
   std::optional<Version> version;           // nullopt: not decided yet
   std::optional<Version> downgrade_target;  // nullopt: no downgrade is under way
+  bool has_had_downgrade = false;           // one has begun at some time
 
   const Member* Find(MemberId id) const;
   std::vector<Member> List() const;  // by id

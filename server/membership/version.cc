@@ -24,4 +24,10 @@ std::optional<Version> ParseVersion(std::string_view text) {
   return version;
 }
 
+std::string StorageVersionAt(std::optional<Version> cluster_version) {
+  if (cluster_version && *cluster_version > kEtcdVersion)
+    return cluster_version->Minor().ToString();
+  return std::string(kStorageVersion);
+}
+
 }  // namespace quorate::server::membership

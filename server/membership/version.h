@@ -30,4 +30,8 @@ inline constexpr Version kMinClusterVersion{3, 0, 0};
 // The storage schema of the snapshot files that this server writes.
 inline constexpr std::string_view kStorageVersion = "3.6.0";
 
+// The storage version that a member reports and exports. etcd refuses data whose cluster version is
+// above its own, so this is kStorageVersion or the cluster version, whichever is higher.
+std::string StorageVersionAt(std::optional<Version> cluster_version);
+
 }  // namespace quorate::server::membership

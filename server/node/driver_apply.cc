@@ -284,7 +284,10 @@ void Driver::DropEntries(std::uint64_t catch_up_entries) {
                             }};
   std::erase_if(facts.members,
                 [this](const raft::MemberProgress& member) { return member.id == self_; });
-  const LogIndex upto = snapshots_.retention().DropTo(facts);
+  LogIndex upto = snapshots_.retention().DropTo(facts);
+  if (upto == LogIndex{} && state_machine_.NewMembersNeedSnapshot()) {
+    upto = std::min(LogIndex{1}, core_.applied());
+  }
   core_.CompactLog(std::min(upto, marks_.flushing().value_or(upto)));
 }
 

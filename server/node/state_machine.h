@@ -79,6 +79,9 @@ class StateMachine {
   virtual bool ShortOfSpace() const { return false; }
   // About the size of a snapshot. The larger it is, the more log is kept to avoid sending one.
   virtual std::uint64_t DatabaseBytes() const { return 0; }
+  // True if a new member must not replay the log from its beginning. After a downgrade, an older
+  // etcd would panic at the entry that set the higher cluster version.
+  virtual bool NewMembersNeedSnapshot() const { return false; }
 
   // The state as of the last Commit, to be sent to a member that lags too far behind.
   virtual Result<std::shared_ptr<SnapshotSource>> OpenSnapshot() = 0;

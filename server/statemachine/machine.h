@@ -104,6 +104,7 @@ class Machine final : public node::StateMachine {
   LogIndex FlushedIndex() const override;
   bool ShortOfSpace() const override { return applier_->quota().disk_scarce(); }
   std::uint64_t DatabaseBytes() const override { return applier_->quota().used(); }
+  bool NewMembersNeedSnapshot() const override { return cluster_.roster()->has_had_downgrade; }
   Result<std::shared_ptr<node::SnapshotSource>> OpenSnapshot() override;
   void Install(const raft::Snapshot& snapshot, std::function<void(Status)> done) override;
   node::PeerUrls Peers() const override;
