@@ -6,6 +6,7 @@
 
 #include "server/guard/ownership.h"
 #include "server/snapshot/import.h"
+#include "server/snapshot/member_rows.h"
 #include "server/statemachine/received_files.h"
 #include "server/storage/rocks_backend.h"
 
@@ -41,8 +42,9 @@ class FilesSink final : public peer::SnapshotSink {
 };
 
 peer::Options WithSnapshotFormats(peer::Options options, io::Disk& disk) {
-  options.verify_snapshot = [&disk](const std::string& path, LogIndex index) {
-    return snapshot::VerifyDatabase(disk, path, index);
+  options.verify_snapshot = [&disk](const std::string& path, const raft::Snapshot& sent) -> Status {
+    TRY(snapshot::VerifyDatabase(disk, path, sent.metadata.index));
+    return snapshot::SaveReceivedMembers(disk, io::ParentOf(path), sent);
   };
   options.file_format = storage::RocksFileFormat();
   options.receive_files =

@@ -137,6 +137,10 @@ std::optional<guard::ExitReason> Server::Impl::BindPorts() {
 }
 
 std::optional<guard::ExitReason> Server::Impl::OpenData() {
+  // A wrong flag must be found before a directory of etcd is imported.
+  auto made = MakeTokens(options, disk, clock, random);
+  if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
+  tokens = std::move(*made);
   const boot::AskMembers ask = [this](const boot::MembersQuestion& question,
                                       const boot::TakeAnswer& take) {
     ports->ServePeers();  // members that form the cluster with us ask as well
@@ -168,9 +172,6 @@ std::optional<guard::ExitReason> Server::Impl::OpenData() {
 }
 
 std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
-  auto made = MakeTokens(options, disk, clock, random);
-  if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
-  tokens = std::move(*made);
   const Status intact = boot::DamageMarker(disk, options.data_dir).VerifyIfMarked(*boot.backend);
   if (!intact.ok()) return boot::ToExitReason(intact.error());
   auto machine_options = MakeMachineOptions(options, {boot.cluster, boot.self});

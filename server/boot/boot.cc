@@ -5,16 +5,16 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
+#include "server/boot/etcd_import.h"
 #include "server/boot/force_new_cluster.h"
 #include "server/boot/storage_budget.h"
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
-#include "server/snapshot/import.h"
+#include "server/snapshot/member_rows.h"
 #include "server/snapshot/restore_files.h"
 #include "server/statemachine/incoming.h"
 #include "server/statemachine/replay.h"
 #include "server/storage/rocks_backend.h"
-#include "server/wal/reader.h"
 #include "server/wal/segment.h"
 
 namespace quorate::server::boot {
@@ -51,13 +51,12 @@ class Booting {
     boot_.incarnation_log =
         TRY(guard::IncarnationLog::Open(disk_, MemberDirectory(options_) + "/recollection.json"));
     if (Step verdict = boot_.incarnation_log->verdict()) return verdict;
-    TRY(statemachine::RemovePartial(disk_, SnapshotDirectory(options_)));
     const bool has_log = TRY(wal::HasLog(disk_, options_.wal_dir));
     if (!has_log) {
       if (Step step = TRY(RefuseOrphans())) return step;
       if (Step step = TRY(CreateLog())) return step;
     }
-    TRY(OpenStore());
+    if (Step step = TRY(OpenStore())) return step;
     TRY(ReplayAll());
     if (Step step = guard::RefuseOtherCluster(options_.expected_cluster_id, boot_.cluster,
                                               options_.data_dir)) {
@@ -138,32 +137,34 @@ class Booting {
     return Step();
   }
 
-  Status OpenStore() {
+  Result<Step> OpenStore() {
     const StorageBudget budget = ReadStorageBudget(options_);
     const storage::Options store{.block_cache_bytes = budget.block_cache_bytes,
                                  .open_files_max = budget.open_files_max};
     log::Info("opening the database", {{"block-cache-bytes", budget.block_cache_bytes},
                                        {"record-cache-bytes", budget.record_cache_bytes}});
+    if (TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"))) return Import(store);
+    TRY(statemachine::RemovePartial(disk_, SnapshotDirectory(options_)));
+    TRY(disk_.SyncDirectory(SnapshotDirectory(options_)));  // an import's marker must not return
     boot_.backend = TRY(storage::OpenRocksBackend(StorePath(), store));
-    const bool of_etcd = TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"));
-    if (!of_etcd) return {};
-    const auto marks = TRY(wal::ValidSnapshots(disk_, options_.wal_dir));
-    raft::SnapshotMetadata newest;
-    if (!marks.empty()) {
-      newest.index = marks.back().index;
-      newest.term = marks.back().term;
-      newest.conf_state = marks.back().conf_state.value_or(raft::ConfState{});
+    return Step();
+  }
+
+  Result<Step> Import(const storage::Options& store) {
+    const EtcdDirectory found = TRY(InspectEtcdDirectory(options_, disk_));
+    if (Step step = guard::RefuseOtherCluster(options_.expected_cluster_id, found.identity.cluster,
+                                              options_.data_dir)) {
+      return step;
     }
-    const auto imported =
-        TRY(snapshot::TakeOverEtcd(disk_, MemberDirectory(options_), newest, *boot_.backend));
-    if (imported) {
-      log::Info("imported etcd's data",
-                {{"index", imported->position.index}, {"rows", imported->rows}});
-      for (const std::string& bucket : imported->ignored) {
-        log::Warn("skipped an unknown bucket", {{"bucket", bucket}});
+    // --force-new-cluster removes the member that has this name.
+    if (!options_.force_new_cluster) {
+      if (Step step = guard::RefuseForeignName(options_.name, found.committed, {},
+                                               found.identity.member, options_.data_dir)) {
+        return step;
       }
     }
-    return {};
+    boot_.backend = TRY(ImportEtcdDirectory(options_, disk_, found, store));
+    return Step();
   }
 
   Status ReplayAll() {
@@ -171,6 +172,7 @@ class Booting {
         disk_, options_.wal_dir, SnapshotDirectory(options_), *boot_.backend));
     // The snapshot that the WAL refers to is installed now. Raft never recorded a later one.
     statemachine::RemoveReceived(disk_, SnapshotDirectory(options_), LogIndex{UINT64_MAX});
+    TRY(snapshot::CorrectMemberRows(*boot_.backend));
     blank_ = statemachine::IsBlank(replayed, *boot_.backend);
     boot_.self = replayed.identity.member;
     boot_.cluster = replayed.identity.cluster;

@@ -136,6 +136,41 @@ Status Cluster::Load(const storage::Reader& store) {
   return {};
 }
 
+std::set<MemberId> Cluster::Reconcile(const raft::ConfState& state,
+                                      const std::vector<Member>& described, storage::Batch& batch) {
+  const auto current = roster();
+  auto next = std::make_shared<Roster>(*current);
+  next->members.clear();
+  std::set<MemberId> changed;
+  const auto keep = [&](MemberId id, bool is_learner) {
+    const Member* row = current->Find(id);
+    Member& member = next->members[id];
+    if (const auto newer = std::ranges::find(described, id, &Member::id);
+        newer != described.end()) {
+      member = *newer;
+    } else if (row != nullptr) {
+      member = *row;
+    } else {
+      member = {.id = id, .peer_urls = {"http://" + ToHex(id.value) + ".invalid:2380"}};
+    }
+    member.is_learner = is_learner;
+    const bool was_removed = next->removed.erase(id) != 0;
+    if (!was_removed && row != nullptr && *row == member) return;
+    if (was_removed) batch.Delete(Family::kMember, RemovedKey(id));
+    batch.Put(Family::kMember, MemberKey(id), ToJson(member));
+    changed.insert(id);
+  };
+  for (const MemberId id : state.voters) keep(id, false);
+  for (const MemberId id : state.learners) keep(id, true);
+  for (const auto& [id, member] : current->members) {
+    if (next->members.contains(id)) continue;
+    batch.Delete(Family::kMember, MemberKey(id));
+    changed.insert(id);
+  }
+  Publish(std::move(next));
+  return changed;
+}
+
 Status Cluster::Validate(const raft::ConfChange& change, const ChangeContext& context) const {
   const auto current = roster();
   if (current->removed.contains(change.member) && !context.takes_back) {

@@ -67,6 +67,12 @@ class Cluster {
   // Replaces the content by the rows of a store: at start, and after a snapshot was installed.
   Status Load(const storage::Reader& store);
 
+  // Makes the members and their roles those of Raft's configuration. `described` has names and URLs
+  // that are newer than the rows. A member of which nothing is known gets a peer URL that resolves
+  // nowhere, so that it can be updated or removed. Returns the ids whose rows have changed.
+  std::set<MemberId> Reconcile(const raft::ConfState& state, const std::vector<Member>& described,
+                               storage::Batch& batch);
+
   // Whether a committed change may take effect; every member decides alike. The Error goes to the
   // caller of MemberAdd, MemberRemove, MemberUpdate or MemberPromote.
   //   context: parsed from change.context; empty for a removal

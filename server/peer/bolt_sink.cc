@@ -15,14 +15,14 @@ constexpr std::uint64_t kUnsyncedBytesMax = std::uint64_t{64} << 20U;
 
 class BoltSink final : public SnapshotSink {
  public:
-  BoltSink(const Options& options, io::Disk& disk, raft::SnapshotMetadata metadata,
+  BoltSink(const Options& options, io::Disk& disk, raft::Snapshot snapshot,
            std::string expected_sha256)
       : options_(options),
         disk_(disk),
-        metadata_(std::move(metadata)),
+        snapshot_(std::move(snapshot)),
         expected_sha256_(std::move(expected_sha256)),
-        temporary_(options.snapshot_directory + "/tmp-" + ToHex(metadata_.index.value) + "-" +
-                   ToHex(reinterpret_cast<std::uintptr_t>(this))) {}
+        temporary_(options.snapshot_directory + "/tmp-" + ToHex(snapshot_.metadata.index.value) +
+                   "-" + ToHex(reinterpret_cast<std::uintptr_t>(this))) {}
 
   ~BoltSink() override {
     if (file_ == nullptr) return;
@@ -47,20 +47,20 @@ class BoltSink final : public SnapshotSink {
     TRY(CheckSnapshotSha256(sha256_.Finish(), expected_sha256_));
     // Raft records the snapshot in the WAL and drops its log before the file is read. After that
     // the member cannot start without the file.
-    if (options_.verify_snapshot) TRY(options_.verify_snapshot(temporary_, metadata_.index));
+    if (options_.verify_snapshot) TRY(options_.verify_snapshot(temporary_, snapshot_));
     TRY(file_->Sync());
-    std::string index = ToHex(metadata_.index.value);
+    std::string index = ToHex(snapshot_.metadata.index.value);
     index.insert(0, 16 - index.size(), '0');
     TRY(disk_.Rename(temporary_, options_.snapshot_directory + "/" + index + ".snap.db"));
     file_.reset();
     TRY(disk_.SyncDirectory(options_.snapshot_directory));
-    return metadata_;
+    return snapshot_.metadata;
   }
 
  private:
   const Options& options_;
   io::Disk& disk_;
-  const raft::SnapshotMetadata metadata_;
+  const raft::Snapshot snapshot_;
   const std::string expected_sha256_;
   const std::string temporary_;
   std::unique_ptr<io::File> file_;  // while it has the temporary name
@@ -71,9 +71,8 @@ class BoltSink final : public SnapshotSink {
 }  // namespace
 
 std::unique_ptr<SnapshotSink> MakeBoltSink(const Options& options, io::Disk& disk,
-                                           raft::SnapshotMetadata metadata,
-                                           std::string expected_sha256) {
-  return std::make_unique<BoltSink>(options, disk, std::move(metadata), std::move(expected_sha256));
+                                           raft::Snapshot snapshot, std::string expected_sha256) {
+  return std::make_unique<BoltSink>(options, disk, std::move(snapshot), std::move(expected_sha256));
 }
 
 }  // namespace quorate::server::peer

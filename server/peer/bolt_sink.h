@@ -16,7 +16,6 @@ namespace quorate::server::peer {
 
 // expected_sha256: the value of kSnapshotSha256Header; empty when the sender gave none.
 std::unique_ptr<SnapshotSink> MakeBoltSink(const Options& options, io::Disk& disk,
-                                           raft::SnapshotMetadata metadata,
-                                           std::string expected_sha256);
+                                           raft::Snapshot snapshot, std::string expected_sha256);
 
 }  // namespace quorate::server::peer

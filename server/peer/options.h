@@ -46,7 +46,7 @@ struct Options {
   std::string snapshot_directory;  // where received snapshots are stored
   // Checks that a received file can be installed as the snapshot of this index, before raft hears
   // of it. Runs on a background thread. Null: any file is accepted.
-  std::function<Status(const std::string& path, LogIndex index)> verify_snapshot;
+  std::function<Status(const std::string& path, const raft::Snapshot& sent)> verify_snapshot;
   // Names the format of this member's database files. Members with the same name send each other
   // those files instead of a bbolt file. Empty: this member neither sends nor takes them.
   std::string file_format;

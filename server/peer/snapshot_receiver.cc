@@ -191,9 +191,8 @@ class Reception : public std::enable_shared_from_this<Reception> {
   Status Store(std::string_view piece, bool last) {
     if (sink_ == nullptr) {
       TRY(CheckSpaceForSnapshot(disk_, options_.snapshot_directory, announced_bytes_));
-      sink_ = files_
-                  ? options_.receive_files(*message_)
-                  : MakeBoltSink(options_, disk_, message_->snapshot->metadata, expected_sha256_);
+      sink_ = files_ ? options_.receive_files(*message_)
+                     : MakeBoltSink(options_, disk_, *message_->snapshot, expected_sha256_);
     }
     TRY(sink_->Write(piece));
     stored_bytes_ += piece.size();

@@ -1,16 +1,15 @@
 #include "server/snapshot/import.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <set>
 
 #include "foundation/base/bytes.h"
-#include "foundation/base/json_text.h"
 #include "foundation/base/site.h"
 #include "server/bolt/reader.h"
 #include "server/mvcc/restore.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
+#include "server/snapshot/member_rows.h"
 #include "server/snapshot/snap_file.h"
 
 namespace quorate::server::snapshot {
@@ -28,14 +27,33 @@ class Copier {
     if (target_ != nullptr) history_.index = std::make_unique<mvcc::KeyIndex>();
   }
 
-  Status Run(const std::optional<raft::ConfState>& known) {
+  Status Run(const std::optional<raft::ConfState>& known, LogIndex sent_at,
+             const std::vector<membership::Member>& described) {
     for (const bolt::Bucket& bucket : source_.buckets()) TRY(CopyBucket(bucket));
     imported_.conf_state = known ? *known : ConfStateOfFile();
+    // A database that is ahead of its message may have later membership changes.
+    if (sent_at != LogIndex{} && imported_.position.index > sent_at &&
+        conf_state_ == ConfStateOfFile()) {
+      imported_.conf_state = ConfStateOfFile();
+    }
     if (target_ == nullptr) return {};
     TRY(WriteIndexCheckpoint());
     batch_.Put(storage::Family::kMeta, storage::kConfState, ToJson(imported_.conf_state));
     TRY(target_->Commit(batch_, imported_.position));
+    TRY(CorrectMemberRows(*target_, described));
     return target_->Flush(storage::Backend::Wait::kYes);
+  }
+
+  // REQUIRES: there is no target.
+  Result<EtcdDatabase> Describe(const std::string& path) {
+    for (const char* name : {"members", "members_removed", "meta"}) {
+      if (const bolt::Bucket* bucket = source_.Find(name)) TRY(CopyBucket(*bucket));
+    }
+    if (conf_state_) {
+      ids_.insert(conf_state_->voters.begin(), conf_state_->voters.end());
+      ids_.insert(conf_state_->learners.begin(), conf_state_->learners.end());
+    }
+    return EtcdDatabase{path, imported_.position.index, members_, ids_, ConfStateOfFile()};
   }
 
   Imported& imported() { return imported_; }
@@ -105,6 +123,11 @@ class Copier {
     if (rows.bucket == "key") return CheckRevision(key);
     if (rows.bucket == "meta") return CheckMeta(key, value);
     if (rows.bucket == "members") return CheckMember(key, value);
+    if (rows.bucket == "members_removed") {
+      const auto id = ParseHex(key);
+      if (!id) return Damaged(rows.bucket, key);
+      ids_.insert(MemberId{*id});
+    }
     if (rows.bucket == "lease" && key.size() != 8) return Damaged(rows.bucket, key);
     return {};
   }
@@ -134,12 +157,11 @@ class Copier {
 
   Status CheckMember(std::string_view key, std::string_view value) {
     const auto id = ParseHex(key);
-    const auto object = ParseJson(value);
-    if (!id || !object.is_object()) return Damaged("members", key);
-    const auto learner = object.find("isLearner");
-    const bool is_learner =
-        learner != object.end() && learner->is_boolean() && learner->get<bool>();
-    (is_learner ? derived_.learners : derived_.voters).push_back(MemberId{*id});
+    auto member = membership::ParseMember(value);
+    if (!id || !member.ok()) return Damaged("members", key);
+    (member->is_learner ? derived_.learners : derived_.voters).push_back(MemberId{*id});
+    ids_.insert(MemberId{*id});
+    members_.push_back(std::move(*member));
     return {};
   }
 
@@ -156,30 +178,24 @@ class Copier {
   mvcc::Restored history_;                     // without an index, no checkpoint is written
   std::optional<raft::ConfState> conf_state_;  // of the meta bucket
   raft::ConfState derived_;                    // of the members bucket
+  std::vector<membership::Member> members_;
+  std::set<MemberId> ids_;  // of members and removed members
 };
 
-// The log index of a database, read without copying the database.
-Result<LogIndex> PeekIndex(io::Disk& disk, const std::string& path) {
+Result<EtcdDatabase> DescribeDatabase(io::Disk& disk, const std::string& path) {
   const auto reader = TRY(bolt::Reader::Open(disk, path));
-  const bolt::Bucket* const meta = reader->Find("meta");
-  if (meta == nullptr) return LogIndex{};
-  bolt::Cursor cursor(*reader, *meta);
-  while (TRY(cursor.Next())) {
-    if (cursor.key() == storage::kConsistentIndex && cursor.value().size() == 8) {
-      return LogIndex{ReadBigEndian64(cursor.value())};
-    }
-  }
-  return LogIndex{};
+  return Copier(*reader, nullptr).Describe(path);
 }
 
 Result<Imported> CopyDatabase(io::Disk& disk, std::string_view path, storage::Backend* incoming,
-                              const std::optional<raft::ConfState>& known, LogIndex at_least) {
+                              const std::optional<raft::ConfState>& known, LogIndex at_least,
+                              const std::vector<membership::Member>& described) {
   const auto reader = TRY(bolt::Reader::Open(disk, path));
   if (reader->Find("key") == nullptr || reader->Find("meta") == nullptr) {
     return Error{Code::kDataLoss, std::string(path) + ": not a database of etcd"};
   }
   Copier copier(*reader, incoming);
-  if (Status status = copier.Run(known); !status.ok()) {
+  if (Status status = copier.Run(known, at_least, described); !status.ok()) {
     return Annotate(std::move(status).error(), "import " + std::string(path));
   }
   if (copier.imported().position.index < at_least) {
@@ -194,54 +210,42 @@ Result<Imported> CopyDatabase(io::Disk& disk, std::string_view path, storage::Ba
 }  // namespace
 
 Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Backend& incoming,
-                              const std::optional<raft::ConfState>& known, LogIndex at_least) {
-  return CopyDatabase(disk, path, &incoming, known, at_least);
+                              const std::optional<raft::ConfState>& known, LogIndex at_least,
+                              const std::vector<membership::Member>& described) {
+  return CopyDatabase(disk, path, &incoming, known, at_least, described);
 }
 
 Status VerifyDatabase(io::Disk& disk, std::string_view path, LogIndex at_least) {
-  TRY(CopyDatabase(disk, path, nullptr, std::nullopt, at_least));
+  TRY(CopyDatabase(disk, path, nullptr, std::nullopt, at_least, {}));
   return {};
 }
 
 Result<Imported> ImportDatabase(io::Disk& disk, std::string_view path, storage::Backend& store,
-                                const std::optional<raft::ConfState>& known, LogIndex at_least) {
+                                const std::optional<raft::ConfState>& known, LogIndex at_least,
+                                const std::vector<membership::Member>& described) {
   auto incoming = TRY(store.NewIncoming());
-  Imported imported = TRY(ReadDatabase(disk, path, *incoming, known, at_least));
+  Imported imported = TRY(ReadDatabase(disk, path, *incoming, known, at_least, described));
   QUORATE_CRASH_SITE("snapshot.before_adopt");
   TRY(store.Adopt(std::move(incoming)));
   QUORATE_CRASH_SITE("snapshot.after_adopt");
   return imported;
 }
 
-Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view member_directory,
-                                             const raft::SnapshotMetadata& newest_mark,
-                                             storage::Backend& store) {
-  const std::string directory = io::JoinPath(member_directory, "snap");
-  const std::string database = io::JoinPath(directory, "db");
-  if (!TRY(io::Exists(disk, database))) return std::optional<Imported>();
-  std::optional<Imported> imported;
-  if (store.position().index == LogIndex{}) {
-    std::string source = database;
-    LogIndex index = TRY(PeekIndex(disk, source));
-    const std::string received = io::JoinPath(directory, ReceivedFileName(newest_mark.index));
-    if (newest_mark.index > index && TRY(io::Exists(disk, received))) {
-      source = received;
-      index = TRY(PeekIndex(disk, source));
-    }
-    std::optional<raft::ConfState> known;
-    if (index == newest_mark.index && !newest_mark.conf_state.voters.empty()) {
-      known = newest_mark.conf_state;
-    } else if (const auto metadata = TRY(FindSnapFile(disk, directory, index))) {
-      known = metadata->conf_state;
-    }
-    imported = TRY(ImportDatabase(disk, source, store, known));
+Result<EtcdDatabase> FindEtcdDatabase(io::Disk& disk, std::string_view directory,
+                                      LogIndex newest_mark) {
+  EtcdDatabase database = TRY(DescribeDatabase(disk, io::JoinPath(directory, "db")));
+  const std::string received = io::JoinPath(directory, ReceivedFileName(newest_mark));
+  if (newest_mark > database.index && TRY(io::Exists(disk, received))) {
+    return DescribeDatabase(disk, received);
   }
-  // This comes last: the store has everything now, and an interrupted take-over begins again.
-  const bool redundant =
-      imported && imported->position.term == kRestoredTerm && imported->ignored.empty();
+  return database;
+}
+
+Status RetireEtcdDatabase(io::Disk& disk, std::string_view directory, const Imported& imported) {
+  const std::string database = io::JoinPath(directory, "db");
+  const bool redundant = imported.position.term == kRestoredTerm && imported.ignored.empty();
   TRY(redundant ? disk.Remove(database) : disk.Rename(database, database + ".imported"));
-  TRY(disk.SyncDirectory(directory));
-  return imported;
+  return disk.SyncDirectory(directory);
 }
 
 }  // namespace quorate::server::snapshot

@@ -12,10 +12,12 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "foundation/io/disk.h"
+#include "server/membership/member.h"
 #include "server/raft/types.h"
 #include "server/storage/backend.h"
 
@@ -35,9 +37,11 @@ struct Imported {
 //     cluster's confState in the file.
 //   at_least: the index for which the file was sent. A file that ends before it is refused, because
 //     the log would have a gap after it.
+//   described: names and URLs for CorrectMemberRows.
 Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Backend& incoming,
                               const std::optional<raft::ConfState>& known,
-                              LogIndex at_least = LogIndex{});
+                              LogIndex at_least = LogIndex{},
+                              const std::vector<membership::Member>& described = {});
 
 // Reads the whole file with the checks of ReadDatabase, and writes nothing.
 Status VerifyDatabase(io::Disk& disk, std::string_view path, LogIndex at_least);
@@ -46,15 +50,25 @@ Status VerifyDatabase(io::Disk& disk, std::string_view path, LogIndex at_least);
 // by it.
 Result<Imported> ImportDatabase(io::Disk& disk, std::string_view path, storage::Backend& store,
                                 const std::optional<raft::ConfState>& known,
-                                LogIndex at_least = LogIndex{});
+                                LogIndex at_least = LogIndex{},
+                                const std::vector<membership::Member>& described = {});
 
-// Takes over etcd's member directory if that was not done before. newest_mark: the newest valid
-// snapshot mark of its log. etcd may have stopped after receiving that snapshot and before
-// installing it; the mark also has the members at its index. Returns nullopt when there was nothing
-// to take over. The log stays where it is; the database is renamed to db.imported once the store
-// has all of it, or deleted if a restore has just made it.
-Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view member_directory,
-                                             const raft::SnapshotMetadata& newest_mark,
-                                             storage::Backend& store);
+// The database that holds the state of a stopped etcd member.
+struct EtcdDatabase {
+  std::string path;
+  LogIndex index;
+  std::vector<membership::Member> members;  // as the rows have them
+  std::set<MemberId> known_ids;             // of those, of removed members, and of the ConfState
+  raft::ConfState conf_state;               // as ReadDatabase finds it without `known`
+};
+
+// Finds it in member/snap, without reading its keys. newest_mark: of the member's log. etcd may
+// have stopped after receiving that snapshot and before installing it.
+Result<EtcdDatabase> FindEtcdDatabase(io::Disk& disk, std::string_view directory,
+                                      LogIndex newest_mark);
+
+// Ends an import: renames member/snap/db to db.imported, or deletes it if a restore has just made
+// it.
+Status RetireEtcdDatabase(io::Disk& disk, std::string_view directory, const Imported& imported);
 
 }  // namespace quorate::server::snapshot

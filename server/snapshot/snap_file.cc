@@ -11,6 +11,7 @@ constexpr std::size_t kDigits = 16;
 constexpr std::string_view kSnap = ".snap";
 constexpr std::string_view kReceived = ".snap.db";
 constexpr std::string_view kReceivedFiles = ".snap.files";
+constexpr std::string_view kReceivedMembers = ".snap.members";
 
 std::string Padded(std::uint64_t number) {
   const std::string digits = ToHex(number);
@@ -31,10 +32,16 @@ std::string ReceivedDirectoryName(LogIndex index) {
   return Padded(index.value) + std::string(kReceivedFiles);
 }
 
+std::string ReceivedMembersName(LogIndex index) {
+  return Padded(index.value) + std::string(kReceivedMembers);
+}
+
 std::optional<LogIndex> ParseReceivedFileName(std::string_view name) {
   if (name.size() < kDigits) return std::nullopt;
   const std::string_view suffix = name.substr(kDigits);
-  if (suffix != kReceived && suffix != kReceivedFiles) return std::nullopt;
+  if (suffix != kReceived && suffix != kReceivedFiles && suffix != kReceivedMembers) {
+    return std::nullopt;
+  }
   const auto index = ParseHex(name.substr(0, kDigits));
   if (!index) return std::nullopt;
   return LogIndex{*index};
@@ -62,18 +69,17 @@ Result<raft::Snapshot> DecodeSnapFile(std::string_view bytes) {
   return wire::DecodeSnapshot(data);
 }
 
-Result<std::optional<raft::SnapshotMetadata>> FindSnapFile(io::Disk& disk,
-                                                           std::string_view directory,
-                                                           LogIndex index) {
+Result<std::optional<raft::Snapshot>> FindSnapFile(io::Disk& disk, std::string_view directory,
+                                                   LogIndex index) {
   const std::string suffix = "-" + Padded(index.value) + std::string(kSnap);
   for (const std::string& name : TRY(disk.List(directory))) {
     if (name.size() != 2 * kDigits + 1 + kSnap.size() || !name.ends_with(suffix)) continue;
     const std::string path = io::JoinPath(directory, name);
     auto snapshot = DecodeSnapFile(TRY(io::ReadFile(disk, path)));
     if (!snapshot.ok()) return Annotate(std::move(snapshot).error(), path);
-    return std::optional(snapshot->metadata);
+    return std::optional(std::move(*snapshot));
   }
-  return std::optional<raft::SnapshotMetadata>();
+  return std::optional<raft::Snapshot>();
 }
 
 }  // namespace quorate::server::snapshot

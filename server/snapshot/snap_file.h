@@ -24,15 +24,16 @@ std::string SnapFileName(Term term, LogIndex index);
 std::string ReceivedFileName(LogIndex index);
 // "00000000000003e8.snap.files": the same as a directory with the database's own files.
 std::string ReceivedDirectoryName(LogIndex index);
-// The index in either of these names.
+// "00000000000003e8.snap.members": the members that came with a received database.
+std::string ReceivedMembersName(LogIndex index);
+// The index in any of these names.
 std::optional<LogIndex> ParseReceivedFileName(std::string_view name);
 
 std::string EncodeSnapFile(const raft::Snapshot& snapshot);
 Result<raft::Snapshot> DecodeSnapFile(std::string_view bytes);
 
-// The metadata of the .snap file for this index, if the directory has one.
-Result<std::optional<raft::SnapshotMetadata>> FindSnapFile(io::Disk& disk,
-                                                           std::string_view directory,
-                                                           LogIndex index);
+// The content of the .snap file for this index, if the directory has one.
+Result<std::optional<raft::Snapshot>> FindSnapFile(io::Disk& disk, std::string_view directory,
+                                                   LogIndex index);
 
 }  // namespace quorate::server::snapshot

@@ -2,6 +2,7 @@
 
 #include "foundation/base/log.h"
 #include "server/snapshot/import.h"
+#include "server/snapshot/member_rows.h"
 #include "server/snapshot/snap_file.h"
 
 namespace quorate::server::statemachine {
@@ -11,10 +12,14 @@ Result<Incoming> ReadIncoming(io::Disk& disk, const std::string& directory,
   Incoming incoming;
   incoming.backend = TRY(OpenReceivedFiles(disk, directory, snapshot.index, backend));
   const bool files = incoming.backend != nullptr;
-  if (!files) {
+  if (files) {
+    TRY(snapshot::CorrectMemberRows(*incoming.backend));
+  } else {
     const std::string path = io::JoinPath(directory, snapshot::ReceivedFileName(snapshot.index));
     incoming.backend = TRY(backend.NewIncoming());
-    TRY(snapshot::ReadDatabase(disk, path, *incoming.backend, snapshot.conf_state, snapshot.index));
+    const auto members = TRY(snapshot::LoadReceivedMembers(disk, directory, snapshot.index));
+    TRY(snapshot::ReadDatabase(disk, path, *incoming.backend, snapshot.conf_state, snapshot.index,
+                               members));
   }
   TRY(MarkAsCopy(*incoming.backend));
   incoming.restored = TRY(mvcc::Restore(*incoming.backend));

@@ -7,6 +7,7 @@
 #include "foundation/base/site.h"
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/import.h"
+#include "server/snapshot/member_rows.h"
 #include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
 #include "server/wal/reader.h"
@@ -29,7 +30,8 @@ Status AdoptReceived(io::Disk& disk, const std::string& directory, const wal::Sn
     TRY(MarkAsCopy(*files));
     return backend.Adopt(std::move(files));
   }
-  TRY(snapshot::ImportDatabase(disk, path, backend, mark.conf_state, mark.index));
+  const auto members = TRY(snapshot::LoadReceivedMembers(disk, directory, mark.index));
+  TRY(snapshot::ImportDatabase(disk, path, backend, mark.conf_state, mark.index, members));
   TRY(MarkAsCopy(backend));
   QUORATE_CRASH_SITE("app.received_after_import");
   return disk.Remove(path);

@@ -253,9 +253,9 @@ Result<std::unique_ptr<InProcessMember>> StartRestored(io::Disk& disk, const std
       std::make_shared<server::storage::MemoryStorage>());
   const auto marks = TRY(server::wal::ValidSnapshots(disk, data + "/member/wal"));
   const server::wal::SnapshotMark& mark = marks.back();
-  TRY(server::snapshot::TakeOverEtcd(
-      disk, data + "/member",
-      {mark.conf_state.value_or(server::raft::ConfState()), mark.index, mark.term}, *backend));
+  const auto imported = TRY(
+      server::snapshot::ImportDatabase(disk, data + "/member/snap/db", *backend, mark.conf_state));
+  TRY(server::snapshot::RetireEtcdDatabase(disk, data + "/member/snap", imported));
   return std::make_unique<InProcessMember>(std::move(backend));
 }
 

@@ -150,11 +150,10 @@ TEST_F(SnapshotEtcdTest, ARestoredDirectoryIsTakenOver) {
   auto opened = storage::OpenRocksBackend(directory + "/member/store", storage::Options{});
   ASSERT_TRUE(opened.ok()) << opened.error().message;
   const std::unique_ptr<storage::Backend> store = std::move(*opened);
-  const auto imported = TakeOverEtcd(disk_, directory + "/member", {}, *store);
+  const auto imported = ImportDatabase(disk_, directory + "/member/snap/db", *store, std::nullopt);
   ASSERT_TRUE(imported.ok()) << imported.error().message;
-  ASSERT_TRUE(imported->has_value());
-  EXPECT_EQ((*imported)->position, (storage::LogPosition{LogIndex{1}, Term{1}}));
-  EXPECT_EQ((*imported)->conf_state.voters,
+  EXPECT_EQ(imported->position, (storage::LogPosition{LogIndex{1}, Term{1}}));
+  EXPECT_EQ(imported->conf_state.voters,
             std::vector{membership::MakeMemberId({peer_url_}, "etcd-cluster")});
 
   NoLeases leases;

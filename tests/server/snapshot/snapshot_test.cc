@@ -7,12 +7,14 @@
 #include "foundation/base/digest.h"
 #include "foundation/base/fields.h"
 #include "server/bolt/reader.h"
+#include "server/membership/v2_store.h"
 #include "server/mvcc/restore.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/content_hash.h"
 #include "server/snapshot/export.h"
 #include "server/snapshot/import.h"
+#include "server/snapshot/member_rows.h"
 #include "server/snapshot/snap_file.h"
 #include "server/storage/memory_backend.h"
 #include "tests/sim/disk.h"
@@ -85,8 +87,16 @@ class SnapshotTest : public testing::Test {
     }
     return rows;
   }
-  Result<std::optional<Imported>> TakeOver(std::uint64_t newest_mark = 0) {
-    return TakeOverEtcd(disk_, "member", {{}, LogIndex{newest_mark}, Term{4}}, store_);
+  Result<Imported> TakeOver(std::uint64_t newest_mark = 0) {
+    const EtcdDatabase found = TRY(FindEtcdDatabase(disk_, "member/snap", LogIndex{newest_mark}));
+    Imported imported = TRY(ImportDatabase(disk_, found.path, store_, std::nullopt));
+    TRY(RetireEtcdDatabase(disk_, "member/snap", imported));
+    return imported;
+  }
+  membership::Roster StoredRoster() {
+    membership::Cluster cluster(ClusterId{}, 1);
+    EXPECT_TRUE(cluster.Load(store_).ok());
+    return *cluster.roster();
   }
 
   static constexpr const char* kDatabase = "member/snap/db";
@@ -240,11 +250,31 @@ TEST_F(SnapshotTest, AConfStateOfOtherMembersIsNotBelieved) {
             (raft::ConfState{{MemberId{5}}, {MemberId{6}}, {}, {}, false}));
 }
 
-TEST_F(SnapshotTest, AMarkAtTheDatabasesIndexNamesTheMembers) {
+TEST_F(SnapshotTest, TheRowsAreCorrectedFromRaftsConfState) {
   WriteDatabase(EtcdRows());
-  const raft::ConfState state{{MemberId{5}, MemberId{6}}, {}, {}, {}, false};
-  const auto imported = TakeOverEtcd(disk_, "member", {state, LogIndex{40}, Term{4}}, store_);
-  EXPECT_EQ((*imported)->conf_state, state);
+  const raft::ConfState state{{MemberId{6}}, {MemberId{7}}, {}, {}, false};
+  EXPECT_EQ(ImportDatabase(disk_, kDatabase, store_, state)->conf_state, state);
+  EXPECT_EQ(membership::ToJson(StoredRoster().List()),
+            R"([{"id":6,"peerURLs":["http://b:1"]},)"
+            R"({"id":7,"peerURLs":["http://7.invalid:2380"],"isLearner":true}])");
+  EXPECT_TRUE(StoredRoster().removed.empty());
+}
+
+TEST_F(SnapshotTest, ADatabaseAheadOfItsMessageKeepsItsNewerMembers) {
+  WriteDatabase(EtcdRows());
+  const raft::ConfState older{{MemberId{5}}, {}, {}, {}, false};
+  EXPECT_EQ(ImportDatabase(disk_, kDatabase, store_, older, LogIndex{39})->conf_state.learners,
+            std::vector{MemberId{6}});
+  EXPECT_EQ(StoredRoster().members.size(), 2U);
+}
+
+TEST_F(SnapshotTest, TheStorageVersionFollowsAHigherClusterVersion) {
+  Rows rows = EtcdRows();
+  rows["cluster"]["clusterVersion"] = "3.7.0";
+  WriteDatabase(rows);
+  ASSERT_TRUE(ImportDatabase(disk_, kDatabase, store_, std::nullopt).ok());
+  ASSERT_TRUE(WriteFile(*store_.NewView(), disk_, "out", false).ok());
+  EXPECT_EQ(ReadDatabase("out")["meta"]["storageVersion"], "3.7.0");
 }
 
 TEST_F(SnapshotTest, UnknownBucketsAreNamed) {
@@ -283,12 +313,12 @@ TEST_F(SnapshotTest, ADatabaseThatEndsBeforeItsSnapshotIsRefused) {
 }
 
 TEST_F(SnapshotTest, ADirectoryIsTakenOverOnce) {
-  EXPECT_FALSE(TakeOver()->has_value());
+  EXPECT_EQ(TakeOver().error().code, Code::kNotFound);
   WriteDatabase(EtcdRows());
-  EXPECT_EQ((*TakeOver())->position.index, LogIndex{40});
+  EXPECT_EQ(TakeOver()->position.index, LogIndex{40});
   EXPECT_FALSE(*io::Exists(disk_, kDatabase));
   EXPECT_TRUE(*io::Exists(disk_, "member/snap/db.imported"));
-  EXPECT_FALSE(TakeOver()->has_value());
+  EXPECT_EQ(TakeOver().error().code, Code::kNotFound);
 }
 
 TEST_F(SnapshotTest, TheDatabaseOfARestoreIsNotKeptBesideTheStore) {
@@ -298,7 +328,7 @@ TEST_F(SnapshotTest, TheDatabaseOfARestoreIsNotKeptBesideTheStore) {
     return std::ranges::count(kBuckets, bucket.first, &BucketRows::bucket) == 0;
   });
   WriteDatabase(rows);
-  EXPECT_EQ((*TakeOver())->position.index, LogIndex{40});
+  EXPECT_EQ(TakeOver()->position.index, LogIndex{40});
   EXPECT_FALSE(*io::Exists(disk_, kDatabase));
   EXPECT_FALSE(*io::Exists(disk_, "member/snap/db.imported"));
 }
@@ -315,10 +345,9 @@ TEST_F(SnapshotTest, AnInterruptedTakeOverIsBegunAgain) {
   }
   EXPECT_GT(interruptions, 5);
   disk_.ClearFaults();
-  // The store has it now; only the name is left to change.
   storage::MemoryBackend restarted(memory_);
   EXPECT_EQ(restarted.position().index, LogIndex{40});
-  EXPECT_FALSE(TakeOverEtcd(disk_, "member", {}, restarted)->has_value());
+  EXPECT_TRUE(TakeOver().ok());
   EXPECT_FALSE(*io::Exists(disk_, kDatabase));
 }
 
@@ -329,19 +358,31 @@ TEST_F(SnapshotTest, AReceivedDatabaseOfTheNewestMarkIsTakenInstead) {
   Rows newer = EtcdRows();
   newer["meta"]["consistent_index"] = Number(90);
   WriteDatabase(newer, "member/snap/" + ReceivedFileName(LogIndex{90}));
-  EXPECT_EQ((*TakeOver(90))->position.index, LogIndex{90});
+  EXPECT_EQ(TakeOver(90)->position.index, LogIndex{90});
 }
 
-TEST_F(SnapshotTest, ASnapFileNamesTheMembersOfAnOlderDatabase) {
-  Rows rows = EtcdRows();
-  rows["meta"].erase("confState");
-  WriteDatabase(rows);
-  const raft::ConfState state{{MemberId{5}, MemberId{8}}, {}, {}, {}, false};
-  const raft::Snapshot snapshot{raft::Payload("{}"), {state, LogIndex{40}, Term{4}}};
-  ASSERT_TRUE(io::WriteFile(disk_, "member/snap/" + SnapFileName(Term{4}, LogIndex{40}),
-                            AsBytes(EncodeSnapFile(snapshot)))
-                  .ok());
-  EXPECT_EQ((*TakeOver())->conf_state, state);
+TEST_F(SnapshotTest, TheMessageOfEtcd35HasTheNamesAndUrlsThatItsRowsLack) {
+  WriteDatabase(EtcdRows());
+  membership::Roster roster;
+  roster.version = {3, 5, 0};
+  roster.members[MemberId{6}] = {MemberId{6}, {"http://moved:1"}, false, "b", {"http://moved:2"}};
+  const raft::ConfState state{{MemberId{6}}, {}, {}, {}, false};
+  const raft::Snapshot sent{raft::Payload(membership::ToV2Store(roster)),
+                            {state, LogIndex{40}, Term{4}}};
+  ASSERT_TRUE(SaveReceivedMembers(disk_, "member/snap", sent).ok());
+  const auto members = LoadReceivedMembers(disk_, "member/snap", LogIndex{40});
+  ASSERT_TRUE(ImportDatabase(disk_, kDatabase, store_, state, LogIndex{40}, *members).ok());
+  EXPECT_EQ(StoredRoster().List(), roster.List());
+}
+
+TEST_F(SnapshotTest, AMessageWithV2KeysOrUsersIsRefused) {
+  const auto accepts = [this](const std::string& top) {
+    const raft::Snapshot sent{raft::Payload(R"({"Root":{"Children":)" + top + "}}"), {}};
+    return SaveReceivedMembers(disk_, "member/snap", sent).ok();
+  };
+  EXPECT_TRUE(accepts(R"({"1":{"Children":{}},"2":{"Children":{"users":{"Children":{}}}}})"));
+  EXPECT_FALSE(accepts(R"({"1":{"Children":{"key":{"Value":"v"}}}})"));
+  EXPECT_FALSE(accepts(R"({"2":{"Children":{"users":{"Children":{"ann":{}}}}}})"));
 }
 
 TEST(SnapFileTest, NamesAndBytesAreEtcds) {
