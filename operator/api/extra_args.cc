@@ -113,6 +113,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"peer-skip-client-san-verification", FlagType::kBool, kTls},
     {"peer-trusted-ca-file", FlagType::kText, kTls},
     {"pre-vote", FlagType::kBool},
+    {"quorate-accept-rollback", FlagType::kText, kOperator},
     {"quorate-cache-bytes", FlagType::kNumber},
     {"quorate-client-cert-optional", FlagType::kBool, "spec.auth.clientCertificate"},
     {"quorate-discovery-service", FlagType::kBool},

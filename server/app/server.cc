@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "foundation/base/etcd_errors.h"
 #include "foundation/base/log.h"
 #include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
@@ -25,6 +26,7 @@
 #include "server/duties/periodic_tasks.h"
 #include "server/duties/publication.h"
 #include "server/duties/reserve_monitor.h"
+#include "server/guard/cluster_rollback.h"
 #include "server/guard/ownership.h"
 #include "server/listeners/member_tls.h"
 #include "server/listeners/plaintext_peers.h"
@@ -33,6 +35,7 @@
 #include "server/peerclient/peer_client.h"
 #include "server/process/background.h"
 #include "server/process/name_lookup.h"
+#include "server/process/run_after.h"
 #include "server/process/termination.h"
 #include "server/statemachine/machine.h"
 #include "server/statemachine/replay.h"
@@ -64,8 +67,10 @@ struct Server::Impl {
   std::optional<guard::ExitReason> OpenNode(boot::Boot& boot);
   void MakeApi(const boot::Boot& boot);
   http::HttpServer::Handler PeerHandler();
+  std::optional<guard::ExitReason> AwaitRollback();
   std::optional<guard::ExitReason> Greet();
   void Run();
+  void FinishRollback();
   void ServeClients();
 
   void ServeOn();
@@ -111,6 +116,7 @@ std::optional<guard::ExitReason> Server::Impl::Start() {
   ports->AnswerPeers(PeerHandler());
   ports->ServePeers();
   ports->ServeMetrics();
+  if (auto failed = AwaitRollback()) return failed;
   if (auto failed = Greet()) return failed;
   Run();
   return std::nullopt;
@@ -284,6 +290,22 @@ http::HttpServer::Handler Server::Impl::PeerHandler() {
                                             options.initial_cluster);
 }
 
+std::optional<guard::ExitReason> Server::Impl::AwaitRollback() {
+  const guard::RollbackState own = incarnation_log->rollback();
+  if (!own.pending) return std::nullopt;
+  const auto ask = [this](const std::vector<std::string>& urls, std::string body,
+                          std::function<void(Result<std::string>)> done) {
+    peers->PostTo(urls, guard::kRollbackPath, std::move(body), std::move(done));
+  };
+  const auto pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); };
+  if (!guard::AwaitRollbackTurn(driver->status().self, own, own.other_voters, ask, pause)) {
+    return termination.Wait();
+  }
+  log::Warn("starting from a copy of the data directory", {{"label", own.label}});
+  incarnation_log->DropVerdict();
+  return std::nullopt;
+}
+
 // Runs before this member votes or acknowledges anything. With --force-new-cluster there are no
 // other members to ask, unless this start begins a new member (`known`), where the flag has no
 // effect.
@@ -321,6 +343,20 @@ void Server::Impl::Run() {
                                  .client_urls = options.advertise_client_urls,
                                  .done = [this] { ServeClients(); }});
   publication->Begin();
+  if (incarnation_log->rollback().pending) FinishRollback();
+}
+
+// A linearizable read succeeds only after a leader has committed an entry of its own term.
+void Server::Impl::FinishRollback() {
+  driver->Read(node::Consistency::kLinearizable, [this](const Status& read) {
+    if (read.ok()) {
+      incarnation_log->FinishRollback();
+      return log::Info("accepted the rollback of the whole cluster");
+    }
+    if (read.error().message == errors::kStopped) return;
+    process::RunAfter(ports->peer_loop(), std::chrono::milliseconds(100),
+                      [this] { FinishRollback(); });
+  });
 }
 
 void Server::Impl::ServeClients() {

@@ -7,6 +7,7 @@
 #include "foundation/base/log.h"
 #include "server/boot/etcd_import.h"
 #include "server/boot/force_new_cluster.h"
+#include "server/boot/logged_members.h"
 #include "server/boot/storage_budget.h"
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
@@ -50,7 +51,11 @@ class Booting {
     if (Step step = TRY(Lock())) return step;
     boot_.incarnation_log =
         TRY(guard::IncarnationLog::Open(disk_, MemberDirectory(options_) + "/recollection.json"));
-    if (Step verdict = boot_.incarnation_log->verdict()) return verdict;
+    const bool rolls_back = !options_.accept_rollback.empty() &&
+                            options_.accept_rollback != boot_.incarnation_log->rollback().label;
+    if (Step verdict = boot_.incarnation_log->verdict()) {
+      if (!rolls_back || verdict->code != ExitCode::kDataRolledBack) return verdict;
+    }
     const bool has_log = TRY(wal::HasLog(disk_, options_.wal_dir));
     if (!has_log) {
       if (Step step = TRY(RefuseOrphans())) return step;
@@ -76,7 +81,35 @@ class Booting {
     // cluster of its own beside that of the others, under the same id.
     if (options_.force_new_cluster && !blank_) TRY(Force());
     boot_.start.applied = boot_.backend->position().index;
+    if (rolls_back) return BeginRollback();
     return Step();
+  }
+
+  Result<Step> BeginRollback() {
+    const raft::Start& start = boot_.start;
+    membership::Cluster cluster(boot_.cluster, options_.max_learners);
+    TRY(cluster.Load(*boot_.backend));
+    raft::Position last = start.compacted;
+    for (const raft::Entry& entry : start.entries) {
+      last = {entry.index, entry.term};
+      if (entry.index > start.applied && entry.index <= start.hard_state.commit) {
+        TRY(FollowMembers(entry, cluster));
+      }
+    }
+    guard::RollbackState pending{options_.accept_rollback, true, last.term, last.index};
+    for (const Member& member : cluster.roster()->List()) {
+      if (!member.is_learner) pending.other_voters[member.id] = member.peer_urls;
+    }
+    if (blank_) pending.other_voters.clear();  // a new member only records the label
+    if (blank_ || pending.other_voters.erase(boot_.self) != 0) {
+      boot_.incarnation_log->BeginRollback(std::move(pending));
+      return Step();
+    }
+    return Step(guard::ExitReason{
+        ExitCode::kBadConfiguration,
+        "--quorate-accept-rollback is for voters, because a learner's copy may be newer than all "
+        "of "
+        "theirs; remove this member and add it again with an empty data directory"});
   }
 
   Result<Step> Lock() {

@@ -361,6 +361,10 @@ const auto kFlags = std::to_array<Flag>({
     Works("quorate-forbid-bootstrap", kGuards, "false",
           "never bootstrap a new cluster, regardless of --initial-cluster-state",
           SetBool<&O::forbid_bootstrap>, kBool),
+    Works("quorate-accept-rollback", kGuards, "",
+          "a new label, the same on all members: accept once that all data directories are old "
+          "copies",
+          SetText<&O::accept_rollback>),
     Works("quorate-guard-etcd", kGuards, "false",
           "check whether upstream etcd can safely start with these flags, then exit",
           SetBool<&O::guard_etcd>, kBool),

@@ -135,6 +135,7 @@ struct Options {
   // Quorate's own guards
   std::optional<ClusterId> expected_cluster_id;
   bool forbid_bootstrap = false;
+  std::string accept_rollback;   // the label of a rollback of the whole cluster; empty: none
   bool guard_etcd = false;       // check whether etcd may start with these options, and end
   bool plaintext_peers = false;  // https:// URLs for members take plaintext too, while it is needed
   bool read_only = false;        // clients may change nothing, and no lease runs out

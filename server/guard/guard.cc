@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "server/guard/cluster_rollback.h"
+
 namespace quorate::server::guard {
 
 Guard::Guard(const Context& context, const CorruptionCheckOptions& options)
@@ -40,6 +42,7 @@ void Guard::Answer(const std::string& path, const std::string& body,
     return done(AnswerHello(*context_.incarnation_log, context_.node->status(),
                             *context_.cluster->roster(), body));
   }
+  if (path == kRollbackPath) return done(ToJson(context_.incarnation_log->rollback()));
   if (path == "/quorate/state") {
     return context_.node->Post(
         [this, body, done = std::move(done)] { done(state_check_.Answer(body)); });

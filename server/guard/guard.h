@@ -8,6 +8,7 @@
 // which counts as unknown, and never sends these requests:
 //
 //   POST /quorate/hello     {"member","incarnation","nonce","last","term"} -> what is known of it
+//   POST /quorate/rollback  {} -> {"label","pending","last","term"} (cluster_rollback.h)
 //   POST /quorate/state     {"from","acknowledged":{id:{"index","term"}}}
 //                           -> {"applied","windows":{index:hash},"copy"}
 //   POST /quorate/verdict   {"kind","at","hash","majority"} -> 200: that is true, and it stops

@@ -12,7 +12,7 @@
 namespace quorate::server::guard {
 namespace {
 
-// The answers so far. Shared, because some may arrive after SendHello has returned.
+// The answers so far. Shared, because some may arrive after AskAll has returned.
 struct Answers {
   Mutex mutex;
   Condition changed;
@@ -20,32 +20,40 @@ struct Answers {
 };
 
 ExitReason WentBack(MemberId self, const std::string& why) {
-  return {ExitCode::kDataRolledBack, "the data directory of member " + ToHex(self.value) +
-                                         " went back in time: " + why +
-                                         "; it is an old copy or a restored volume. Remove this "
-                                         "member and add it again with an empty data directory"};
+  return {ExitCode::kDataRolledBack,
+          "the data directory of member " + ToHex(self.value) + " went back in time: " + why +
+              "; it is an old copy or a restored volume. Remove this "
+              "member and add it again with an empty data directory. If you rolled back all "
+              "members, see --quorate-accept-rollback"};
 }
 
 }  // namespace
 
-HelloResult SendHello(const Claim& claim,
-                      const std::map<MemberId, std::vector<std::string>>& others,
-                      std::chrono::nanoseconds timeout, const AskHello& ask) {
+std::map<MemberId, Result<std::string>> AskAll(
+    const std::string& body, const std::map<MemberId, std::vector<std::string>>& others,
+    std::chrono::nanoseconds timeout, const AskHello& ask) {
   auto answers = std::make_shared<Answers>();
   for (const auto& [member, urls] : others) {
-    ask(urls, ToJson(claim), [answers, id = member](Result<std::string> answer) {
+    ask(urls, body, [answers, id = member](Result<std::string> answer) {
       MutexLock lock(answers->mutex);
       answers->by_member.emplace(id, std::move(answer));
       answers->changed.notify_all();
     });
   }
-  HelloResult result;
   MutexLock lock(answers->mutex);
   answers->changed.wait_for(answers->mutex, timeout, [&]() QUORATE_REQUIRES(answers->mutex) {
     return answers->by_member.size() == others.size();
   });
-  result.unknown = others.size() - answers->by_member.size();
-  for (const auto& [member, answer] : answers->by_member) {
+  return answers->by_member;
+}
+
+HelloResult SendHello(const Claim& claim,
+                      const std::map<MemberId, std::vector<std::string>>& others,
+                      std::chrono::nanoseconds timeout, const AskHello& ask) {
+  const auto answers = AskAll(ToJson(claim), others, timeout, ask);
+  HelloResult result;
+  result.unknown = others.size() - answers.size();
+  for (const auto& [member, answer] : answers) {
     const Result<MemberRecord> known =
         answer.ok() ? ParseMemberRecord(*answer) : Result<MemberRecord>(answer.error());
     if (!known.ok()) {

@@ -27,6 +27,11 @@ namespace quorate::server::guard {
 using AskHello = std::function<void(const std::vector<std::string>& peer_urls, std::string claim,
                                     std::function<void(Result<std::string>)> done)>;
 
+// Sends `body` to all the others at once, and returns the answers that arrive in time.
+std::map<MemberId, Result<std::string>> AskAll(
+    const std::string& body, const std::map<MemberId, std::vector<std::string>>& others,
+    std::chrono::nanoseconds timeout, const AskHello& ask);
+
 struct HelloResult {
   std::optional<ExitReason> ending;  // set if the directory was rolled back
   std::size_t unknown = 0;           // members that gave no answer

@@ -142,6 +142,9 @@ Status IncarnationLog::Parse(std::string_view file) {
                    message != verdict->end() && message->is_string() ? message->get<std::string>()
                                                                      : std::string()};
   }
+  if (const auto label = json.find("rollback"); label != json.end() && label->is_string()) {
+    rollback_.label = label->get<std::string>();
+  }
   if (const auto members = json.find("members"); members != json.end() && members->is_object()) {
     for (const auto& [id, known] : members->items()) {
       const auto number = ParseHex(id);
@@ -156,6 +159,7 @@ std::string IncarnationLog::ToText() const {
   if (verdict_) {
     json["verdict"] = {{"exit", static_cast<int>(verdict_->code)}, {"message", verdict_->message}};
   }
+  if (!rollback_.pending && !rollback_.label.empty()) json["rollback"] = rollback_.label;
   Json members = Json::object();
   for (const auto& [id, known] : members_) members[ToHex(id.value)] = ToObject(known);
   json["members"] = std::move(members);
@@ -206,6 +210,27 @@ std::uint64_t IncarnationLog::nonce() const {
   return nonce_;
 }
 
+RollbackState IncarnationLog::rollback() const {
+  MutexLock lock(mutex_);
+  return rollback_;
+}
+
+void IncarnationLog::BeginRollback(RollbackState pending) {
+  MutexLock lock(mutex_);
+  members_.clear();
+  rollback_ = std::move(pending);
+}
+
+void IncarnationLog::DropVerdict() {
+  MutexLock lock(mutex_);
+  verdict_.reset();
+}
+
+void IncarnationLog::FinishRollback() {
+  MutexLock lock(mutex_);
+  if (std::exchange(rollback_.pending, false)) changed_ = true;
+}
+
 MemberRecord IncarnationLog::Of(MemberId member) const {
   MutexLock lock(mutex_);
   const auto found = members_.find(member);
@@ -229,7 +254,8 @@ void IncarnationLog::Forget(MemberId member) {
 Status IncarnationLog::SaveChanges() {
   {
     MutexLock lock(mutex_);
-    if (!changed_) return {};
+    // A file without an incarnation counts as damaged.
+    if (!changed_ || incarnation_ == 0) return {};
   }
   return Save();
 }

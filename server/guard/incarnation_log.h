@@ -17,7 +17,8 @@
 // could stop healthy members permanently.
 //
 // A verdict is final: a directory that was found to be old or diverged is never started again,
-// whatever the other members say later.
+// whatever the other members say later. The one exception is a rollback of the whole cluster
+// (cluster_rollback.h). The label of the last one is stored in the field "rollback".
 //
 // Invariants: for each member, the highest values that were ever recorded.
 // Ownership: borrows the Disk.
@@ -31,6 +32,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "foundation/base/ids.h"
 #include "foundation/base/mutex.h"
@@ -67,6 +69,15 @@ Result<MemberRecord> ParseMemberRecord(std::string_view json);
 std::string ToJson(const Claim& claim);
 Result<Claim> ParseClaim(std::string_view json);
 
+// A member's part in a rollback of the whole cluster.
+struct RollbackState {
+  std::string label;     // empty: there has been none
+  bool pending = false;  // the member has not yet seen the cluster commit an entry
+  Term last_term;        // while pending: the end of its log when it started
+  LogIndex last_index;
+  std::map<MemberId, std::vector<std::string>> other_voters = {};  // while pending: peer URLs
+};
+
 class IncarnationLog {
  public:
   static Result<std::unique_ptr<IncarnationLog>> Open(io::Disk& disk, std::string path);
@@ -81,6 +92,13 @@ class IncarnationLog {
   Status BeginIncarnation(std::uint64_t nonce);
   std::uint64_t incarnation() const;
   std::uint64_t nonce() const;
+
+  RollbackState rollback() const;
+  // Forgets all members. None of these three writes the file by itself.
+  void BeginRollback(RollbackState pending);
+  void DropVerdict();
+  // Records the label of a pending rollback, so that it has no effect again.
+  void FinishRollback();
 
   MemberRecord Of(MemberId member) const;
   void Note(MemberId member, const MemberRecord& known);
@@ -102,6 +120,7 @@ class IncarnationLog {
   std::uint64_t nonce_ QUORATE_GUARDED_BY(mutex_) = 0;
   std::optional<ExitReason> verdict_ QUORATE_GUARDED_BY(mutex_);
   std::map<MemberId, MemberRecord> members_ QUORATE_GUARDED_BY(mutex_);
+  RollbackState rollback_ QUORATE_GUARDED_BY(mutex_);
   bool changed_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 

@@ -1,0 +1,80 @@
+#include "server/guard/cluster_rollback.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <tuple>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_nesting.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
+#include "foundation/base/strings.h"
+
+namespace quorate::server::guard {
+namespace {
+
+constexpr std::chrono::seconds kRollbackAnswerTimeout{2};
+constexpr std::chrono::milliseconds kRollbackPollInterval{200};
+
+std::optional<RollbackState> ParseRollbackState(const Result<std::string>& answer) {
+  if (!answer.ok() || !CheckNesting(*answer).ok()) return std::nullopt;
+  nlohmann::json json = ParseJson(*answer);
+  if (!json.is_object() || !json["label"].is_string() || !json["pending"].is_boolean() ||
+      !json["term"].is_number_unsigned() || !json["last"].is_number_unsigned()) {
+    return std::nullopt;
+  }
+  return RollbackState{json["label"].get<std::string>(), json["pending"].get<bool>(),
+                       Term{json["term"].get<std::uint64_t>()},
+                       LogIndex{json["last"].get<std::uint64_t>()}};
+}
+
+}  // namespace
+
+std::string ToJson(const RollbackState& state) {
+  return DumpJson(nlohmann::json{{"label", state.label},
+                                 {"pending", state.pending},
+                                 {"term", state.last_term.value},
+                                 {"last", state.last_index.value}});
+}
+
+bool IsRollbackTurn(MemberId self, const std::map<MemberId, RollbackState>& states,
+                    std::size_t voters) {
+  if (std::ranges::any_of(states, [](const auto& each) { return !each.second.pending; }))
+    return true;
+  if (states.size() < voters) return false;
+  const auto rank = [&](MemberId id) {
+    return std::tuple(states.at(id).last_term, states.at(id).last_index, id);
+  };
+  const auto newer = std::ranges::count_if(
+      states, [&](const auto& each) { return rank(each.first) > rank(self); });
+  return static_cast<std::size_t>(newer) <= voters / 2;
+}
+
+bool AwaitRollbackTurn(MemberId self, const RollbackState& own,
+                       const std::map<MemberId, std::vector<std::string>>& others,
+                       const AskHello& ask,
+                       const std::function<bool(std::chrono::milliseconds)>& pause) {
+  std::vector<std::string> logged;
+  do {
+    std::map<MemberId, RollbackState> states{{self, own}};
+    for (const auto& [id, answer] : AskAll("{}", others, kRollbackAnswerTimeout, ask)) {
+      const auto state = ParseRollbackState(answer);
+      if (state && state->label == own.label) states[id] = *state;
+    }
+    if (IsRollbackTurn(self, states, others.size() + 1)) return true;
+    std::vector<std::string> missing;
+    for (const auto& [id, urls] : others) {
+      if (!states.contains(id)) missing.push_back(ToHex(id.value));
+    }
+    if (missing != logged && !missing.empty()) {
+      log::Warn("waiting until every voter is started with the same --quorate-accept-rollback",
+                {{"label", own.label}, {"missing", strings::Join(missing, ",")}});
+    }
+    logged = std::move(missing);
+  } while (pause(kRollbackPollInterval));
+  return false;
+}
+
+}  // namespace quorate::server::guard
