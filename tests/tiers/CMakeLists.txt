@@ -13,6 +13,7 @@ endfunction()
 
 quorate_slow_test(conformance.etcd_suite_mixed tests/conformance/suite/run --build ${PROJECT_BINARY_DIR} --mixed)
 quorate_slow_test(conformance.etcd_versions tests/peers/etcd-versions)
+quorate_slow_test(conformance.etcd_migration python3 -B tests/server/app/scripts/migration_test.py)
 
 quorate_slow_test(release.arm64 tests/release/arm64.sh)
 quorate_slow_test(release.dockerfile tests/release/dockerfile.sh)

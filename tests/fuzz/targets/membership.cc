@@ -22,6 +22,7 @@ void InitialCluster(const std::string& text) {
 }
 
 void Json(std::string_view text) {
+  (void)ParseV2Store(text);
   if (const auto member = ParseMember(text); member.ok()) {
     const auto again = ParseMember(ToJson(*member));
     CHECK(again.ok() && *again == *member);
@@ -43,7 +44,7 @@ void Written(fuzz::Feed feed) {
   CHECK(ParseMember(ToJson(member)).ok());
   Roster roster;
   roster.members[member.id] = member;
-  (void)ToV2Store(roster);
+  (void)ParseV2Store(ToV2Store(roster));
 }
 
 FUZZ_TARGET(membership) {

@@ -1,0 +1,145 @@
+"""Members that start on imported, copied or forced data directories, or with other flags than before."""
+import shutil
+import unittest
+
+from changing_cluster import ETCD_3_6, ChangingClusterTest, peer_url
+from members import BIN, PATIENCE, accepts, eventually, isolate
+
+LENIENT = "--strict-reconfig-check=false"
+
+
+class ImportTest(ChangingClusterTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.serve(1, LENIENT, server=ETCD_3_6)
+        self.ctl("put", "k", "first")
+
+    def test_a_leftover_store_does_not_win_over_files_that_were_copied_back(self) -> None:
+        self.stop(1)
+        shutil.copytree(self.data(1), self.work / "copy")
+        self.serve(1)
+        self.ctl("put", "k", "rolled back")
+        self.stop(1)
+        shutil.copytree(self.work / "copy", self.data(1), dirs_exist_ok=True)
+        self.serve(1, server=ETCD_3_6)
+        self.ctl("put", "k", "good")
+        self.stop(1)
+        self.assert_refused(1, "move member/store away")
+        shutil.rmtree(self.data(1) / "member/store")
+        self.serve(1)
+        self.assertEqual(self.value("k"), "good")
+
+    def test_an_import_that_fails_at_its_last_step_is_repeated_with_newer_data(self) -> None:
+        self.stop(1)
+        obstacle = self.data(1) / "member/snap/db.imported"
+        obstacle.mkdir()
+        self.start_member(1, 1)
+        self.assertNotEqual(self.members[1].wait(PATIENCE), 0)
+        self.assertTrue((self.data(1) / "member/store").exists())
+        obstacle.rmdir()
+        self.serve(1, server=ETCD_3_6)
+        self.ctl("put", "k", "newer")
+        self.stop(1)
+        self.serve(1)
+        self.assertEqual(self.value("k"), "newer")
+
+    def test_etcd_still_runs_after_a_refusal(self) -> None:
+        self.start_member(2, 2, f"--data-dir={self.data(1)}")
+        self.assertEqual(self.members[2].wait(PATIENCE), 1)
+        self.assertIn("stop etcd first", self.log("m2"))
+        self.ctl("snapshot", "save", "saved.db")
+        self.stop(1)
+        self.assert_refused(12, "not to the expected", "--quorate-expected-cluster-id=1")
+        self.restore(BIN / "quoratectl", self.work / "other")
+        self.assert_refused(11, "does not belong to the log", "--wal-dir=other/member/wal")
+        self.serve(1, server=ETCD_3_6)
+        self.assertEqual(self.value("k"), "first")
+
+    def test_a_learner_that_etcd_refused_is_not_imported(self) -> None:
+        added = [self.run_ctl("member", "add", "m", "--learner", "--peer-urls", peer_url(n)).returncode for n in (2, 3)]
+        self.assertEqual(added, [0, 1])
+        self.ctl("put", "k", "second")
+        members = self.member_list()
+        self.stop(1)
+        self.serve(1, "--max-learners=5")
+        self.assertEqual(self.member_list(), members)
+
+
+class LearnerTest(ChangingClusterTest):
+    def test_a_lower_limit_does_not_undo_committed_changes(self) -> None:
+        self.serve(1, LENIENT, "--max-learners=2")
+        self.add_learner(2)
+        self.add_learner(3)
+        self.assertIn("too many learner", self.run_ctl("member", "add", "m4", "--learner", "--peer-urls", peer_url(4)).stderr)
+        self.promote(2)
+        self.kill(1)
+        self.serve(1)
+        for number in (1, 2):
+            self.assertEqual(self.roles(number), ["m1", "m2", "m3 learner"])
+            self.assertNotIn("refused a committed", self.log(f"m{number}"))
+
+    def test_the_voters_are_those_of_etcd_members_with_a_higher_limit(self) -> None:
+        self.serve(1, LENIENT, "--max-learners=2", server=ETCD_3_6)
+        self.add_learner(2)
+        self.add_learner(3, "--max-learners=2", server=ETCD_3_6)
+        self.promote(3)
+        self.promote(2)
+        self.assertEqual(self.roles(2), ["m1", "m2", "m3"])
+        self.assertIn("refused a committed", self.log("m2"))
+
+    def test_a_learner_can_be_forced_into_a_new_cluster(self) -> None:
+        self.serve(1)
+        self.ctl("put", "k", "kept")
+        self.add_learner(2)
+        self.kill(1, 2)
+        self.serve(2, "--force-new-cluster")
+        self.assertEqual((self.value("k", 2), self.roles(2)), ("kept", ["m2"]))
+        self.ctl("put", "k", "new", member=2)
+
+
+class RollbackTest(ChangingClusterTest):
+    FLAG = "--quorate-accept-rollback=monday"
+
+    def put_copy_back(self, number: int) -> None:
+        shutil.rmtree(self.data(number))
+        shutil.copytree(self.work / f"copy{number}", self.data(number))
+
+    def start_and_await_waiting(self, number: int) -> None:
+        self.start_member(number, 3, self.FLAG)
+        eventually(lambda: "waiting until every voter" in self.log(f"m{number}"))
+
+    def test_the_whole_cluster_returns_to_the_newest_copy_but_one_member_does_not(self) -> None:
+        self.start(size=3)
+        for number in (1, 2, 3):
+            self.ctl_when_ready("put", "k", f"copy {number}", member=number)
+            self.stop(number)
+            shutil.copytree(self.data(number), self.work / f"copy{number}")
+            self.serve(number)
+        self.ctl_when_ready("put", "k", "unwanted")
+        self.kill(1, 2, 3)
+        for number in (1, 2, 3):
+            self.put_copy_back(number)
+        self.start_member(3, 3)
+        eventually(lambda: accepts(32380))
+        self.start_member(1, 3, "--election-timeout=30000")  # which is also how long it waits for an answer
+        self.assertEqual(self.members[1].wait(PATIENCE), 16)
+        self.kill(3)
+
+        self.start_and_await_waiting(1)
+        self.start_and_await_waiting(2)
+        self.serve(3, self.FLAG)
+        self.assertEqual([self.value("k", number) for number in (1, 2, 3)], ["copy 3"] * 3)
+
+        eventually(lambda: "accepted the rollback" in self.log())
+        self.stop(1)
+        self.serve(1, self.FLAG)
+        self.assertEqual(self.log().count("starting from a copy"), 1)
+        self.stop(1)
+        self.put_copy_back(1)
+        self.start_member(1, 3, self.FLAG, "--election-timeout=30000")
+        self.assertEqual(self.members[1].wait(PATIENCE), 16)
+
+
+if __name__ == "__main__":
+    isolate()
+    unittest.main()
