@@ -236,6 +236,14 @@ class Booting {
 
   Status Force() {
     const storage::LogPosition position = boot_.backend->position();
+    const LogIndex committed = std::max(position.index, boot_.start.hard_state.commit);
+    if (committed > boot_.writer->last_index()) {
+      return Error{Code::kDataLoss,
+                   "cannot force a new cluster: index " + std::to_string(committed.value) +
+                       " is committed, but the log ends at " +
+                       std::to_string(boot_.writer->last_index().value) +
+                       "; use another member's data directory, or restore a backup"};
+    }
     ForcedLog forced =
         TRY(ForceNewCluster(boot_.self, boot_.start.conf_state, position.index,
                             boot_.start.hard_state, boot_.start.entries, position.term));

@@ -193,5 +193,26 @@ TEST(LargeWriteTest, ATransactionWithManyReadsLeavesAllMembersServingTheSameData
   }
 }
 
+// The forced removals left a gap in the log, which failed a CHECK.
+TEST(ShortLogTest, ForceNewClusterRefusesALogThatEndsBeforeTheDatabase) {
+  const std::vector<std::string> all = {"a", "b"};
+  Members members(all);
+  members.StartAll();
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  const std::string wal = members.DataDirectory("a") + "/member/wal";
+  const std::string copy = members.DataDirectory("a") + ".wal";
+  members.Terminate("a");
+  std::filesystem::copy(wal, copy);
+  members.Start("a", all);
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  ASSERT_EQ(Put(*members.Connect({"a"}), "k", "v"), "");
+  members.Terminate("a");
+  members.Kill("b");
+  std::filesystem::remove_all(wal);
+  std::filesystem::rename(copy, wal);
+  EXPECT_EQ(members.Run("a", all, {"--force-new-cluster"}), 11) << members.Log("a");
+  EXPECT_THAT(members.Log("a"), HasSubstr("cannot force a new cluster"));
+}
+
 }  // namespace
 }  // namespace quorate::test
