@@ -1,6 +1,7 @@
 #include "server/apply/dispatch.h"
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/cluster_requests.h"
@@ -152,7 +153,17 @@ Status CheckAllowed(const Request& request, const State& state) {
 
 Result<Reply> ApplyRequest(const Request& request, State& state) {
   TRY(CheckAllowed(request, state));
-  return Dispatch(request, state);
+  const mvcc::Store& store = state.store;
+  const mvcc::ReadView before = store.view();
+  Result<Reply> reply = Dispatch(request, state);
+  const bool changes_data = ChangesData(request.field);
+  CHECK(store.revision() == before.revision() ||
+        (changes_data && store.revision() == before.revision() + 1));
+  CHECK(store.compact_revision() == before.compact_revision ||
+        (request.field == RequestField::kCompaction &&
+         store.compact_revision() > before.compact_revision));
+  CHECK(!reply.ok() || !changes_data || reply->revision == store.revision());
+  return reply;
 }
 
 }  // namespace quorate::server::apply

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 #include "server/apply/txn.h"
 
@@ -24,6 +25,7 @@ Result<Reply> Put(const PutView& request, State& state) {
   const bool fits = state.quota.Admits(PutCost(request.key.size(), request.value.size()));
   mvcc::WriteTxn txn(state.store);
   Result<std::string> fields = ApplyPut(request, txn, state.lessor);
+  CHECK(txn.changed() == fields.ok());
   const Revision revision = txn.End();
   if (!fields.ok()) {
     if (IsReadFailure(fields.error())) return state.Fail(fields.error());
@@ -54,6 +56,7 @@ Result<Reply> Txn(TxnPath& path, State& state, std::size_t response_bytes_max) {
 Result<Reply> Compact(const etcdserverpb::CompactionRequest& request, State& state) {
   const Revision at{request.revision()};
   TRY(state.store.Compact(at));
+  CHECK(at == state.store.compact_revision() && at <= state.store.revision());
   Reply reply{.revision = state.store.revision()};
   if (request.physical() && state.store.finished_compact_revision() < at) reply.compaction = at;
   return reply;

@@ -108,6 +108,7 @@ Status ResponseTask::Reserve() {
       item.bytes = total;  // where the message begins, until it is closed
       open.push_back(&item);
     } else if (item.kind == Kind::kClose) {
+      CHECK(!open.empty());
       Item& message = *open.back();
       open.pop_back();
       message.bytes = total - message.bytes;
@@ -117,6 +118,7 @@ Status ResponseTask::Reserve() {
       total += item.bytes;
     }
   }
+  CHECK(open.empty());
   total += tail_.size();
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);

@@ -1,11 +1,13 @@
 #include "server/apply/state_hash.h"
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/crc32c.h"
 
 namespace quorate::server::apply {
 
 void StateHash::Fold(LogIndex index, Term term, const storage::Batch& batch, std::size_t first_op) {
+  CHECK(first_op <= batch.ops().size());
   const std::uint64_t place = index.value % kWindow;
   if (place == 1) {
     running_ = 0;

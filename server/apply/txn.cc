@@ -194,8 +194,10 @@ class Execution {
 Result<Reply> ApplyTxn(TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook& leases,
                        std::size_t response_bytes_max) {
   CHECK(path.view().revision() == store.revision());
+  CHECK(path.view().compact_revision == store.compact_revision());
   mvcc::ReadBudget budget(mvcc::ReadBudget::kUnlimited);
-  TRY(path.Step(budget));
+  const bool known = TRY(path.Step(budget));
+  CHECK(known);
   TRY(CheckPath(path, store, leases));
   Execution execution(store, response_bytes_max);
   const Status ran = execution.Run(path.request(), path, leases);

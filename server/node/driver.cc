@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/log.h"
 #include "foundation/base/site.h"
@@ -233,8 +234,10 @@ void Driver::TakeArrivals() {
   // A function may own a client's call, which must not outlive this turn if that is the last one.
   arrivals_.functions.clear();
   if (failed_) return;
+  CHECK(arrivals_.commit <= core_.committed());
   writes_.NoteCommit(arrivals_.commit);
   if (arrivals_.written != 0) {
+    CHECK(writes_.running() && !writes_.IsWritten(arrivals_.written));
     writes_.NoteWritten(arrivals_.written, now_);
     if (!writes_.running()) batch_policy_.NoteWritten(arrivals_.written_at.value_or(now_));
     core_.Persisted(arrivals_.written);

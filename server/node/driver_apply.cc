@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/log.h"
 #include "foundation/base/site.h"
@@ -20,11 +21,14 @@ constexpr std::size_t kEntriesBetweenLooksAtTheClock = 16;
 
 void Driver::Write(raft::Effects& effects) {
   if (effects.hard_state) writes_.KeepHardState(*effects.hard_state);
+  CHECK(effects.write_number != 0 || (effects.entries.empty() && !effects.snapshot));
   // A commit index alone needs no write of its own: it waits for the next write, or tick.
   if (effects.write_number == 0) return;
   LogWrite write;
   if (effects.snapshot) {
     const raft::SnapshotMetadata& metadata = effects.snapshot->metadata;
+    CHECK(metadata.index > core_.applied());
+    CHECK(effects.committed.empty());
     write.mark = wal::SnapshotMark{metadata.index, metadata.term, metadata.conf_state};
     snapshots_.Receive(std::move(*effects.snapshot), effects.write_number);
     applying_.Drop();
@@ -60,7 +64,9 @@ void Driver::SubmitHardState() {
 // Applies committed entries for a bounded time, makes their changes visible to reads with one
 // Commit, and only then answers the clients that proposed them.
 void Driver::ApplySome() {
-  if (applying_.done() || QUORATE_SITE("node.apply_later")) return;
+  if (failed_ || applying_.done() || QUORATE_SITE("node.apply_later")) return;
+  CHECK(!snapshots_.receiving());
+  CHECK(applying_.next().index == core_.applied() + 1);
   if (!MayApply(applying_.next())) return;
   const Instant until = clock_.Now() + options_.apply_time_max;
   do {
@@ -126,6 +132,9 @@ void Driver::AnswerMissing() {
 }
 
 void Driver::ApplyOne(const raft::Entry& entry) {
+  CHECK(entry.index <= core_.committed());
+  CHECK(entry.index <= core_.durable());
+  CHECK(core_.TermAt(entry.index) == entry.term);
   marks_.NoteApplied(raft::SizeOf(entry));
   switch (entry.type) {
     case raft::EntryType::kNormal: {
@@ -151,6 +160,7 @@ void Driver::ApplyOne(const raft::Entry& entry) {
 }
 
 void Driver::ApplyChange(const raft::Entry& entry) {
+  CHECK(writes_.IsCommitDurable(entry.index));
   Result<raft::ConfChange> change = wire::DecodeConfChange(entry.data.view());
   if (!change.ok()) {
     return Fail(Annotate(change.error(), "log entry " + std::to_string(entry.index.value)));
@@ -182,6 +192,8 @@ void Driver::InstallIfDurable() {
   if (snapshot == nullptr) return;
   QUORATE_CRASH_SITE("node.before_install");
   const LogIndex index = snapshot->metadata.index;
+  CHECK(core_.applied() < index && index <= core_.committed());
+  CHECK(applying_.done());
   log::Info("applying snapshot", {{"local-member-id", ToHex(self_.value)}, {"index", index}});
   state_machine_.Install(*snapshot, [this, index](Status status) {
     Post([this, index, status = std::move(status)] { Installed(status, index); });
@@ -260,6 +272,7 @@ bool Driver::Mark() {
   const raft::ConfState* state = marks_.ConfStateAt(flushed);
   if (state == nullptr) return false;
   LogWrite write;
+  CHECK(flushed <= core_.durable());
   write.mark = wal::SnapshotMark{flushed, *term, *state};
   write.hard_state = writes_.TakeHardState();
   write.release = flushed;

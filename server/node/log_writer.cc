@@ -91,6 +91,7 @@ bool LogWriter::Write() {
   for (const LogWrite& write : batch_) {
     Append(write);
     batch_entries_ += write.entries.size();
+    CHECK(write.number == 0 || write.number >= number);
     number = std::max(number, write.number);
     release = std::max(release, write.release);
     asked = asked || write.sync;
@@ -110,9 +111,12 @@ bool LogWriter::Write() {
 }
 
 void LogWriter::Append(const LogWrite& write) {
+  CHECK(write.entries.empty() || write.entries.front().index > commit_);
   if (write.mark) parts_.writer->Mark(*write.mark);
   if (write.hard_state) commit_ = std::max(commit_, write.hard_state->commit);
   parts_.writer->Append(write.entries, write.hard_state ? &*write.hard_state : nullptr);
+  CHECK(commit_ <= parts_.writer->last_index());
+  CHECK(write.release <= parts_.writer->last_index());
 }
 
 Status LogWriter::Sync() {

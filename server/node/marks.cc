@@ -31,6 +31,7 @@ bool Marks::BeginFlush(LogIndex applied) {
 }
 
 void Marks::NoteConfState(LogIndex index, raft::ConfState state) {
+  CHECK(index > conf_states_.back().first);
   conf_states_.emplace_back(index, std::move(state));
 }
 
@@ -45,6 +46,7 @@ const raft::ConfState* Marks::ConfStateAt(LogIndex index) const {
 }
 
 void Marks::NoteMark(LogIndex index) {
+  CHECK(index >= mark_);
   const auto state = Find(index);
   CHECK(state != conf_states_.rend());
   mark_ = index;
@@ -54,6 +56,7 @@ void Marks::NoteMark(LogIndex index) {
 }
 
 void Marks::NoteInstalled(LogIndex index, raft::ConfState state) {
+  CHECK(index > mark_);
   conf_states_.clear();
   conf_states_.emplace_back(index, std::move(state));
   mark_ = index;

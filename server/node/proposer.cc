@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 
 namespace quorate::server::node {
@@ -52,6 +53,7 @@ void Proposer::Flush(raft::Core& core) {
     leading_queued_ -= queue_[i].leading ? 1U : 0U;
   }
   queue_.erase(queue_.begin(), queue_.begin() + static_cast<std::ptrdiff_t>(begin));
+  CHECK(!queue_.empty() || (queued_bytes_ == 0 && leading_queued_ == 0));
 }
 
 bool Proposer::FlushNormal(raft::Core& core, std::size_t begin, std::size_t end) {

@@ -7,6 +7,8 @@
 namespace quorate::server::node {
 
 void Snapshots::Receive(raft::Snapshot snapshot, std::uint64_t write) {
+  CHECK(write > write_);
+  CHECK(!received_ || snapshot.metadata.index > received_->metadata.index);
   received_ = std::move(snapshot);
   write_ = write;
 }
@@ -19,6 +21,7 @@ const raft::Snapshot* Snapshots::BeginInstalling(const Writes& writes) {
 
 std::optional<raft::SnapshotMetadata> Snapshots::EndInstalling(LogIndex index) {
   CHECK(installing_ && received_);
+  CHECK(index <= received_->metadata.index);
   installing_ = false;
   if (received_->metadata.index != index) return std::nullopt;
   return std::exchange(received_, std::nullopt)->metadata;

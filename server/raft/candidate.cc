@@ -1,9 +1,11 @@
 // A candidate's turn: count votes, or give way to a leader of its term.
+#include "foundation/base/check.h"
 #include "server/raft/core.h"
 
 namespace quorate::server::raft {
 
 void Core::StepCandidate(Message& message) {
+  CHECK(leader_ == MemberId{});
   switch (message.type) {
     case MessageType::kApp:
     case MessageType::kHeartbeat:

@@ -38,6 +38,12 @@ Status Core::Validate(const Options& options, const Start& start) {
                                       " is committed, but the log ends at " +
                                       std::to_string(last.value)};
   }
+  // Above what WhyMalformed lets a peer reach, and far enough from an overflow.
+  constexpr std::uint64_t kStoredMax = std::numeric_limits<std::uint64_t>::max() / 4 * 3;
+  if (std::max({start.hard_state.term.value, start.compacted.index.value, last.value}) >
+      kStoredMax) {
+    return Error{Code::kDataLoss, "the log's term or index is impossibly large"};
+  }
   if (start.hard_state.term < term) {
     return Error{Code::kDataLoss, "hard state's term is below the last entry's"};
   }
@@ -161,6 +167,12 @@ void Core::DelayCommitNotice(bool delayed) {
 // ---- outputs ----
 
 Effects Core::TakeEffects() {
+  CHECK((role_ == Role::kLeader) == leading_.has_value());
+  CHECK((role_ == Role::kLeader) == (leader_ == id()));
+  CHECK(log_.last().term <= term_);
+  CHECK(log_.applied() <= log_.applying());
+  CHECK(log_.applying() <= std::min(log_.committed(), log_.durable()));
+  CHECK(std::max(log_.committed(), log_.durable()) <= log_.last_index());
   touched_ = false;
   if (role_ == Role::kLeader) FlushReplication();
   TakeWrite();
@@ -175,6 +187,10 @@ Effects Core::TakeEffects() {
 
 void Core::TakeWrite() {
   const HardState now{term_, vote_, log_.committed()};
+  const HardState& before = given_.hard_state;
+  CHECK(now.term >= before.term);
+  CHECK(now.commit >= before.commit);
+  CHECK(now.term > before.term || before.vote == MemberId{} || now.vote == before.vote);
   const bool promises = now.term != given_.hard_state.term || now.vote != given_.hard_state.vote;
   if (now != given_.hard_state) {
     effects_.hard_state = now;
@@ -196,7 +212,9 @@ void Core::TakeCommitted() {
   log_.AcceptApplying(effects_.committed.back().index);
   if (!leading_) return;
   for (const Entry& entry : effects_.committed) {
-    if (entry.term == term_) leading_->uncommitted_bytes -= entry.data.size();
+    if (entry.term != term_) continue;
+    CHECK(entry.data.size() <= leading_->uncommitted_bytes);
+    leading_->uncommitted_bytes -= entry.data.size();
   }
 }
 
@@ -300,7 +318,7 @@ bool IsRemote(MessageType type) {
 bool FollowsOn(const Message& append) {
   Position at{append.index, append.log_term};
   for (const Entry& entry : append.entries) {
-    if (entry.index != at.index + 1 || entry.term < at.term) return false;
+    if (entry.index != at.index + 1 || entry.term < std::max(at.term, Term{1})) return false;
     at = {entry.index, entry.term};
   }
   return at.term <= append.term;
@@ -329,6 +347,7 @@ std::string_view Core::WhyMalformed(const Message& message) const {
     case MessageType::kSnap:
       if (!message.snapshot || message.snapshot->metadata.index.value == 0) return "no snapshot";
       if (message.snapshot->metadata.index.value > kFarAway) return "number too large";
+      if (message.snapshot->metadata.term.value == 0) return "term is 0";
       return message.snapshot->metadata.term > message.term ? "snapshot from the future" : "";
     default:
       return "";
@@ -351,6 +370,7 @@ std::string_view Core::WhyNotProposed(const Message& message) const {
 
 // Adopts the message's term where that is right. False when the message needs no further handling.
 bool Core::AcceptHigherTerm(const Message& message) {
+  CHECK(message.term > term_);
   const bool asks_vote =
       message.type == MessageType::kVote || message.type == MessageType::kPreVote;
   if (asks_vote && InLease() && message.context != kTransferContext) {
@@ -388,6 +408,7 @@ void Core::AnswerLowerTerm(const Message& message) {
 
 // Sends now. Fills in the sender, and our term unless the type has none or the caller chose one.
 void Core::Send(Message message) {
+  CHECK(message.to != MemberId{} && message.to != id());
   if (message.from.value == 0) message.from = id();
   const bool termless =
       message.type == MessageType::kProp || message.type == MessageType::kReadIndex;
@@ -397,6 +418,7 @@ void Core::Send(Message message) {
 
 // Sends once everything that this turn changed is durable.
 void Core::Hold(Message message) {
+  CHECK(message.to != MemberId{} && message.to != id());
   message.from = id();
   if (message.term.value == 0) message.term = term_;
   write_gate_.Add(std::move(message));

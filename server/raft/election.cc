@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/site.h"
 #include "server/raft/core.h"
 #include "server/raft/quorum.h"
@@ -11,6 +12,7 @@
 namespace quorate::server::raft {
 
 void Core::BecomeFollower(Term term, MemberId leader) {
+  CHECK(leader != id());
   const bool was_leader = role_ == Role::kLeader;
   Reset(term);
   role_ = Role::kFollower;
@@ -23,6 +25,8 @@ void Core::BecomeFollower(Term term, MemberId leader) {
 // A pre-candidate changes neither its term nor its vote. So a member that was cut off does not
 // disturb the others when it asks for pre-votes.
 void Core::BecomePreCandidate() {
+  CHECK(role_ != Role::kLeader);
+  CHECK(config_.IsVoter(id()));
   role_ = Role::kPreCandidate;
   leader_ = MemberId{};
   votes_.clear();
@@ -31,6 +35,9 @@ void Core::BecomePreCandidate() {
 }
 
 void Core::BecomeCandidate() {
+  CHECK(role_ != Role::kLeader);
+  CHECK(config_.IsVoter(id()));
+  CHECK(pending_install_ == LogIndex{});
   QUORATE_CRASH_SITE("raft.becomes_candidate");
   Reset(term_ + 1);
   role_ = Role::kCandidate;
@@ -38,6 +45,10 @@ void Core::BecomeCandidate() {
 }
 
 void Core::BecomeLeader() {
+  CHECK(role_ == Role::kCandidate);
+  CHECK(vote_ == id());
+  CHECK(config_.IsVoter(id()));
+  CHECK(log_.last().term < term_);
   Reset(term_);
   role_ = Role::kLeader;
   leader_ = id();
@@ -56,6 +67,7 @@ void Core::BecomeLeader() {
   leading_->pending_conf_index = log_.last_index() + 1;
   Entry first;  // once it is committed, so are the entries of earlier terms
   Append({&first, 1});
+  CHECK(log_.last().term == term_);
   const LogIndex change = log_.LastConfChange(log_.applied(), log_.last_index(), 1);
   if (change.value != 0 && LeavesOne(log_.At(change))) leading_->last_of_two = change;
   QUORATE_CRASH_SITE("raft.became_leader");
@@ -64,6 +76,7 @@ void Core::BecomeLeader() {
 
 // Clears the state that belongs to a term or a role.
 void Core::Reset(Term term) {
+  CHECK(term >= term_);
   if (term_ != term) {
     term_ = term;
     vote_ = MemberId{};
@@ -147,6 +160,7 @@ bool Core::IsFromLastOfTwo(const Message& ask) const {
 // Learners answer too: a learner that was promoted may not know it yet.
 void Core::AnswerVote(const Message& message) {
   const bool pre = message.type == MessageType::kPreVote;
+  CHECK(pre ? message.term >= term_ : message.term == term_);
   const bool free_to_vote = vote_ == message.from || (vote_.value == 0 && leader_.value == 0) ||
                             (pre && message.term > term_);
   const bool up_to_date =
@@ -169,6 +183,7 @@ void Core::AnswerVote(const Message& message) {
 }
 
 void Core::CountVote(MemberId from, bool granted) {
+  CHECK(role_ == Role::kPreCandidate || role_ == Role::kCandidate);
   if (!config_.IsVoter(from)) return;
   votes_.emplace(from, granted);
   std::size_t yes = 0;

@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/site.h"
 #include "server/raft/core.h"
 
 namespace quorate::server::raft {
 
 void Core::StepFollower(Message& message) {
+  CHECK(role_ == Role::kFollower);
   switch (message.type) {
     case MessageType::kApp:
     case MessageType::kHeartbeat:
@@ -18,6 +20,7 @@ void Core::StepFollower(Message& message) {
       if (leader_.value != 0 && leader_ != message.from) {
         return Drop(message, "this term has another leader");
       }
+      CHECK(message.term == term_);
       election_elapsed_ = 0;
       leader_ = message.from;
       if (message.type == MessageType::kApp) return HandleAppend(message);
@@ -53,6 +56,7 @@ void Core::HandleAppend(Message& message) {
       return Drop(message, "contradicts a committed entry");
     case Log::Splice::kDone:
       QUORATE_CRASH_SITE("raft.appended");
+      CHECK(last <= log_.last_index());
       log_.CommitTo(std::min(message.commit, last));
       // An append that only raises the commit index over entries that we acknowledged needs no
       // answer; when writes come one by one, these would be half of all answers. If our
@@ -100,6 +104,9 @@ void Core::HandleSnapshot(const Message& message) {
   if (Result<Config> config = Config::From(metadata.conf_state); !config.ok()) {
     return Drop(message, config.error().message);
   }
+  if (metadata.index > log_.committed() && metadata.term < log_.TermAt(log_.committed())) {
+    return Drop(message, "contradicts a committed entry");
+  }
   Message answer;
   answer.type = MessageType::kAppResp;
   answer.to = message.from;
@@ -120,6 +127,7 @@ bool Core::RestoreSnapshot(const Snapshot& snapshot) {
     log_.CommitTo(metadata.index);
     return false;
   }
+  CHECK(metadata.term <= term_);
   log_.Restore({metadata.index, metadata.term});
   QUORATE_CRASH_SITE("raft.restored");
   config_ = std::move(config);
@@ -141,6 +149,7 @@ void Core::ForwardToLeader(Message& message) {
 }
 
 Proposed Core::ForwardProposals(std::span<Entry> entries) {
+  CHECK(role_ == Role::kFollower);
   Message message;
   message.type = MessageType::kProp;
   message.to = leader_;

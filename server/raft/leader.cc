@@ -39,6 +39,7 @@ void Core::StepLeader(Message& message) {
   }
   const auto found = leading_->progress.find(message.from);
   if (found == leading_->progress.end()) return Drop(message, "sender is not a member");
+  CHECK(message.term == term_);
   found->second.recent_active = true;
   if (message.type == MessageType::kAppResp) return HandleAppendResponse(message, found->second);
   HandleHeartbeatResponse(message, found->second);
@@ -129,6 +130,9 @@ void Core::HandleReadIndex(ReadRequest request) {
 }
 
 void Core::AnswerRead(LogIndex index, ReadRequest request) {
+  CHECK(role_ == Role::kLeader);
+  CHECK(CommittedInTerm());
+  CHECK(index <= log_.committed());
   if (request.from == id()) {
     effects_.reads.push_back({index, std::move(request.context)});
     return;
@@ -150,6 +154,7 @@ void Core::ReleaseEarlyReads() {
 // ---- proposals ----
 
 Proposed Core::Append(std::span<Entry> entries) {
+  CHECK(role_ == Role::kLeader);
   Leading& leading = *leading_;
   if (leading.leaving) return Proposed::kNotMember;
   if (leading.last_of_two > log_.applied()) return Proposed::kTransferring;
@@ -213,6 +218,8 @@ void Core::HandleTransfer(MemberId target) {
 }
 
 void Core::AskToCampaign(MemberId target) {
+  CHECK(config_.IsVoter(target));
+  CHECK(leading_->progress.at(target).match() == log_.last_index());
   Message now;
   now.type = MessageType::kTimeoutNow;
   now.to = target;

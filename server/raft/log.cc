@@ -51,6 +51,7 @@ bool Log::IsUpToDate(Position candidate) const {
 
 void Log::Append(Entry entry) {
   CHECK(entry.index == last_index() + 1);
+  CHECK(entry.term >= last().term);
   bytes_ += SizeOf(entry);
   entries_.push_back(std::move(entry));
 }
@@ -63,6 +64,8 @@ Log::Splice Log::TrySplice(Position previous, std::span<Entry> entries) {
   const LogIndex from = entries[known].index;
   if (from <= committed_) return Splice::kConflictsWithCommitted;
   if (from <= last_index()) CutFrom(from);
+  CHECK(from == last_index() + 1);
+  CHECK(entries[known].term >= last().term);
   for (const Entry& entry : entries.subspan(known)) bytes_ += SizeOf(entry);
   entries_.insert(entries_.end(),
                   std::make_move_iterator(entries.begin() + static_cast<std::ptrdiff_t>(known)),
@@ -123,6 +126,8 @@ const Entry& Log::At(LogIndex index) const {
 }
 
 std::vector<Entry> Log::HandOut(std::uint64_t write_number) {
+  CHECK(durable_ <= handed_ && handed_ <= last_index());
+  CHECK(writes_.empty() || writes_.back().number < write_number);
   std::vector<Entry> out;
   if (HasUnhanded()) {
     out.assign(entries_.begin() + static_cast<std::ptrdiff_t>(Offset(handed_ + 1)), entries_.end());
@@ -134,6 +139,7 @@ std::vector<Entry> Log::HandOut(std::uint64_t write_number) {
 
 void Log::Written(std::uint64_t write_number) {
   while (!writes_.empty() && writes_.front().number <= write_number) {
+    CHECK(writes_.front().last <= handed_);
     durable_ = std::max(durable_, writes_.front().last);
     writes_.pop_front();
   }
@@ -151,6 +157,7 @@ void Log::Compact(LogIndex index) {
 
 void Log::Restore(Position position) {
   CHECK(position.index > committed_);
+  CHECK(position.term >= TermAt(committed_));
   compacted_ = position;
   entries_.clear();
   bytes_ = 0;

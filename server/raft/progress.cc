@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "foundation/base/check.h"
+
 namespace quorate::server::raft {
 
 void Progress::BecomeProbe() {
@@ -60,12 +62,14 @@ bool Progress::MaySendEntries(const ProgressLimits& limits) const {
 }
 
 void Progress::NoteSent(LogIndex last, std::size_t entries, std::uint64_t bytes) {
+  CHECK(state_ != State::kSnapshot);
   ping = false;
   if (state_ == State::kProbe) {
     probe_sent_ = true;
     return;
   }
   if (entries == 0) return;
+  CHECK(last >= next_);
   next_ = last + 1;
   inflight_.push_back({last, bytes});
   inflight_bytes_ += bytes;
@@ -86,6 +90,7 @@ void Progress::Reset(State state) {
 
 void Progress::Free(LogIndex upto) {
   while (!inflight_.empty() && inflight_.front().last <= upto) {
+    CHECK(inflight_.front().bytes <= inflight_bytes_);
     inflight_bytes_ -= inflight_.front().bytes;
     inflight_.pop_front();
   }

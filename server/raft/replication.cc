@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/site.h"
 #include "server/raft/core.h"
 #include "server/raft/quorum.h"
@@ -18,6 +19,7 @@ constexpr int kMessagesPerTurn = 8;
 }  // namespace
 
 bool Core::MaybeCommit() {
+  CHECK(role_ == Role::kLeader);
   const bool could_read = CommittedInTerm();
   std::vector<LogIndex>& acked = leading_->acked;
   acked.clear();
@@ -42,6 +44,8 @@ void Core::FlushReplication() {
 }
 
 void Core::ReplicateTo(MemberId to, Progress& progress) {
+  CHECK(progress.match() < progress.next());
+  CHECK(progress.next() <= log_.last_index() + 1);
   const bool behind = progress.next() <= log_.last_index();
   const bool commit_notice =
       !commit_notice_delayed_ &&
@@ -105,6 +109,7 @@ void Core::RequestSnapshot(MemberId to, Progress& progress) {
 }
 
 void Core::BroadcastHeartbeat() {
+  CHECK(role_ == Role::kLeader);
   const std::string context = leading_->reads.RoundContext();
   for (auto& [member, progress] : leading_->progress) {
     if (member == id()) continue;

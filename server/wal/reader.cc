@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "server/wal/payloads.h"
 #include "server/wal/record.h"
 #include "server/wal/segment.h"
@@ -53,9 +54,11 @@ Status WalkSegment(std::string_view bytes, const std::string& path, bool first, 
     Status status = CheckPlace(cursor.record(), number, walk);
     if (status.ok()) status = visit(cursor.record());
     if (!status.ok()) return Damage(status.error().message, path, start);
+    CHECK(start < cursor.offset());
     start = cursor.offset();
     outcome = cursor.Next();
   }
+  CHECK(cursor.offset() <= bytes.size());
   walk.tail.offset = cursor.offset();
   walk.tail.crc = cursor.crc();
   if (outcome == Outcome::kEnd) return {};
@@ -251,6 +254,7 @@ Result<Contents> Replay(io::Disk& disk, std::string_view directory, const Snapsh
   contents.tail = std::move(walk.tail);
   contents.tail.lock_from = start.index;
   contents.tail.last_index = contents.entries.empty() ? start.index : contents.entries.back().index;
+  CHECK(contents.tail.last_index == start.index + contents.entries.size());
   contents.torn = std::move(walk.torn);
   return contents;
 }

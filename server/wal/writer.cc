@@ -11,6 +11,7 @@
 namespace quorate::server::wal {
 namespace {
 
+constexpr std::uint64_t kFrameAlignment = 8;
 // A segment has this name until its header is durable.
 constexpr std::string_view kNewSegmentName = "0.tmp";
 // etcd and earlier releases prepare the next segment in advance, under either name.
@@ -67,7 +68,12 @@ Result<std::unique_ptr<Writer>> Writer::Open(io::Disk& disk, std::string directo
     }
     writer->segments_.push_back(Segment{name, std::move(file)});
   }
-  CHECK(writer->segment_sequence() == tail.sequence);
+  if (writer->segment_sequence() != tail.sequence) {
+    return Error{Code::kFailedPrecondition,
+                 "open wal: another process changed " + writer->directory_ + " while it was read"};
+  }
+  CHECK(tail.offset % kFrameAlignment == 0);
+  CHECK(tail.lock_from <= tail.last_index);
   writer->ReleaseTo(tail.lock_from);
   writer->offset_ = tail.offset;
   writer->crc_ = tail.crc;
@@ -97,12 +103,14 @@ Writer::~Writer() = default;
 void Writer::Append(std::span<const raft::Entry> entries, const raft::HardState* hard_state) {
   for (const raft::Entry& entry : entries) {
     CHECK(entry.index <= last_index_ + 1);
+    CHECK(&entry == entries.data() || entry.index == last_index_ + 1);
     scratch_.clear();
     wire::AppendEntry(scratch_, entry);
     AppendRecord(buffer_, RecordType::kEntry, scratch_, crc_);
     last_index_ = entry.index;
   }
   if (hard_state == nullptr || *hard_state == raft::HardState{}) return;
+  CHECK(hard_state->term >= hard_state_.term);
   hard_state_ = *hard_state;
   AppendRecord(buffer_, RecordType::kState, wire::EncodeHardState(hard_state_), crc_);
 }
@@ -117,8 +125,10 @@ Status Writer::Write() {
   if (buffer_.empty()) return {};
   QUORATE_CRASH_SITE("wal.before_write");
   const std::uint64_t end = offset_ + buffer_.size();
+  CHECK(offset_ % kFrameAlignment == 0 && end % kFrameAlignment == 0);
   write_bytes_average_ = (7 * write_bytes_average_ + buffer_.size()) / 8;
   TRY(Poison(Grow(end)));
+  CHECK(end <= reserved_);
   TRY(Poison(segments_.back().file->WriteDirect(offset_, AsBytes(buffer_), ZerosAfter(end))));
   offset_ = end;
   unsynced_bytes_ += buffer_.size();
@@ -137,6 +147,7 @@ Status Writer::Sync() {
 }
 
 void Writer::ReleaseTo(LogIndex index) {
+  CHECK(!segments_.empty());
   std::size_t needed = 0;
   for (std::size_t i = 0; i < segments_.size(); ++i) {
     if (segments_[i].name.first_index <= index) needed = i;
@@ -147,6 +158,7 @@ void Writer::ReleaseTo(LogIndex index) {
 // Each segment starts with the running checksum, the metadata and the hard state.
 void Writer::AppendHeader() {
   CHECK(buffer_.empty());
+  CHECK(offset_ == 0);
   AppendRecord(buffer_, RecordType::kCrc, {}, crc_);
   AppendRecord(buffer_, RecordType::kMetadata, EncodeMetadata(metadata_), crc_);
   if (hard_state_ == raft::HardState{}) return;
@@ -155,6 +167,7 @@ void Writer::AppendHeader() {
 
 // Makes `file` the segment that is written to, with a durable header.
 Status Writer::Begin(std::unique_ptr<io::File> file, SegmentName name) {
+  CHECK(segments_.empty() || name.sequence == segment_sequence() + 1);
   if (!TRY(file->TryLock())) {
     return Error{Code::kFailedPrecondition, "wal: another process holds " + ToFileName(name)};
   }
@@ -183,11 +196,14 @@ std::uint64_t Writer::ZerosAfter(std::uint64_t end) {
   const bool small = write_bytes_average_ < options_.small_write_bytes;
   if (end <= zeroed_ || !small || QUORATE_SITE("wal.no_zeros")) return 0;
   zeroed_ = std::min(NextStep(end, options_.zero_step_bytes), reserved_);
+  CHECK(end <= zeroed_);
   return zeroed_ - end;
 }
 
 // Closes the full segment and continues in the next one.
 Status Writer::Cut() {
+  CHECK(poison_.ok());
+  CHECK(buffer_.empty() && unsynced_bytes_ == 0);
   io::File& full = *segments_.back().file;
   TRY(full.Truncate(offset_));
   TRY(full.Sync());

@@ -120,6 +120,37 @@ TEST(CoreTest, AnAppendWithNonConsecutiveEntriesIsDropped) {
   }
 }
 
+// The WAL's reader refuses an entry of term 0, so the member could not start again.
+TEST(CoreTest, AnEmptyLogTakesNothingOfTermZero) {
+  Message snapshot = SnapshotAt(5, 0, {1, 2, 3});
+  snapshot.term = Term{3};
+  for (const Message& message : {Append(3, 0, 0, {0}), snapshot}) {
+    Core core(MakeOptions(), Start{});
+    core.Step(message);
+    EXPECT_TRUE(Drive(core).empty());
+    EXPECT_EQ(core.last_index(), LogIndex{0});
+  }
+}
+
+TEST(CoreTest, ASnapshotOfATermBeforeACommittedEntryIsDropped) {
+  Core core(MakeOptions(), MakeStart(3));
+  core.Step(Append(3, 1, 1, {3}, 2));
+  Drive(core);
+  Message snapshot = SnapshotAt(5, 2, {1, 2, 3});
+  snapshot.term = Term{3};
+  core.Step(snapshot);
+  EXPECT_TRUE(Drive(core).empty());
+  EXPECT_EQ(core.last_index(), LogIndex{2});
+}
+
+TEST(CoreTest, AStoredTermThatWouldOverflowIsRefused) {
+  Start start = MakeStart(3);
+  start.hard_state.term = Term{UINT64_MAX};
+  const Status valid = Core::Validate(MakeOptions(), start);
+  ASSERT_FALSE(valid.ok());
+  EXPECT_EQ(valid.error().code, Code::kDataLoss);
+}
+
 // No sequence of remote messages may stop the process or move the commit index past the log.
 TEST(CoreTest, ArbitraryMessagesNeverBreakIt) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
