@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
 #include "foundation/base/crc32c.h"
 
 namespace quorate::server::mvcc {
@@ -19,7 +20,9 @@ Compaction::Compaction(Revision at, Revision previous, Revision current)
       hash_(HashTask::Hash{Crc32c(0, AsBytes(kHashedBucket)), at, previous, current}),
       older_{.next = {}, .last = previous, .last_tombstones = false},
       newer_{.next = {previous + 1, 0}, .last = at},
-      kept_(older_) {}
+      kept_(older_) {
+  CHECK(previous < at && at <= current);
+}
 
 Result<bool> Compaction::Step(const Parts& parts, StepBudget& budget) {
   while (phase_ != Phase::kDone && !budget.spent()) TRY(Advance(parts, budget));
@@ -60,10 +63,12 @@ Status Compaction::Advance(const Parts& parts, StepBudget& budget) {
 // keeps. So it is enough to visit those that are compactable now.
 bool Compaction::Remove(const Parts& parts, StepBudget& budget) {
   std::size_t left = keys_left_.value_or(parts.index.compactable_count());
+  CHECK(left <= parts.index.compactable_count());
   while (left > 0 && !budget.spent()) {
     std::size_t removed = 0;
     std::size_t bytes = 0;
     const auto dead = [&](std::string_view key, RevisionId id, bool tombstone) {
+      CHECK(id.main <= at_);
       parts.digests.Remove(id);
       parts.delete_row(key, id, tombstone);
       ++removed;
@@ -71,6 +76,7 @@ bool Compaction::Remove(const Parts& parts, StepBudget& budget) {
     };
     const std::size_t rows_max = std::min(budget.rows(), kRemovedAtOnceMax);
     if (parts.index.CompactSome(left - 1, at_, rows_max, dead)) --left;
+    CHECK(removed <= rows_max);
     budget.Charge(std::max<std::size_t>(removed, 1), bytes);
   }
   keys_left_ = left;

@@ -68,9 +68,7 @@ std::optional<bool> CompareTask::HoldsByIndex(const KeyState& key) const {
       return std::nullopt;
     }
     case Compare::LEASE:
-      // A record may name a lease that does not exist. The index forgets such a lease at a restart,
-      // and the result must not depend on whether this member has restarted.
-      if (!key.complete || key.lease == LeaseId{}) return std::nullopt;
+      if (!key.complete) return std::nullopt;
       break;
     case Compare::CREATE:
     case Compare::VERSION:

@@ -2,7 +2,7 @@
 //
 // A compare holds if it holds for every key of its range, so the task ends at the first key for
 // which it does not. Revisions and versions come from the index. A record is read only if the index
-// cannot decide, which is usual for values and leases.
+// cannot decide, which is usual for values.
 //
 // Ownership: borrows the store and the compare. It pins nothing: if the store changes between
 //   steps, the caller must hold a ReadPin.

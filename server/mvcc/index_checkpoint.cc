@@ -7,6 +7,7 @@
 #include "foundation/base/check.h"
 #include "foundation/base/crc32c.h"
 #include "foundation/base/fields.h"
+#include "server/mvcc/record.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -16,6 +17,7 @@ using storage::Family;
 constexpr std::uint64_t kVersion = 2;
 constexpr std::uint64_t kVersionWithoutSizes = 1;
 constexpr std::string_view kHeadRow = "head";
+constexpr std::string_view kAllLeasesRow = "leases";
 constexpr char kChunkPrefix = 'c';
 constexpr char kDroppedPrefix = 'd';
 constexpr std::size_t kCrcBytes = 4;
@@ -213,6 +215,7 @@ void CheckpointWalk::Finish(storage::Batch* batch) const {
   fields::AppendVarint(content, head_.chunks);
   fields::AppendVarint(content, head_.keys);
   batch->Put(Family::kIndex, kHeadRow, Seal(kHeadRow, content));
+  batch->Put(Family::kIndex, kAllLeasesRow, Seal(kHeadRow, content));
   if (last_) {
     batch->DeleteRange(Family::kIndex, ChunkRow(0, 0), ChunkRow(head_.generation, 0));
     batch->DeleteRange(Family::kIndex, DroppedRow({}), DroppedRow({head_.begin + 1, 0}));
@@ -264,6 +267,27 @@ Status LoadCheckpoint(const storage::Reader& reader, const CheckpointHead& head,
   index->FinishAppends();
   if (chunks != head.chunks || keys != head.keys) return DamagedCheckpoint("chunks are missing");
   return {};
+}
+
+Result<std::uint64_t> RestoreOmittedLeases(const storage::Reader& reader, KeyIndex* index) {
+  std::string head;
+  std::string complete_head;
+  TRY(reader.Get(Family::kIndex, kHeadRow, &head));
+  TRY(reader.Get(Family::kIndex, kAllLeasesRow, &complete_head));
+  std::uint64_t bytes = 0;
+  if (head == complete_head) return bytes;
+  const auto cursor = reader.Scan(Family::kRev, "", "");
+  for (; cursor->Valid(); cursor->Next()) {
+    const auto row = DecodeRowName(cursor->key());
+    const std::string_view value = cursor->value();
+    bytes += value.size();
+    Record record;
+    if (row && !row->tombstone && Decode(value, &record) && record.lease != LeaseId{}) {
+      index->RestoreLease(record.key, row->id, record.lease);
+    }
+  }
+  TRY(cursor->status());
+  return bytes;
 }
 
 void NoteDropped(RevisionId tombstone, std::string_view key, storage::Batch* batch) {

@@ -80,6 +80,9 @@ Result<std::optional<CheckpointHead>> ReadCheckpointHead(const storage::Reader& 
 // `compacted` removes.
 Status LoadCheckpoint(const storage::Reader& reader, const CheckpointHead& head, Revision compacted,
                       KeyIndex* index);
+// Completes a loaded checkpoint of release 0.3 or earlier, which omits the leases that do not exist
+// (FORMAT.md). Returns how many bytes of the history it had to read.
+Result<std::uint64_t> RestoreOmittedLeases(const storage::Reader& reader, KeyIndex* index);
 
 // Notes that a compaction removes this tombstone of the key.
 void NoteDropped(RevisionId tombstone, std::string_view key, storage::Batch* batch);

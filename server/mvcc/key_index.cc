@@ -97,6 +97,11 @@ void KeyIndex::Append(const IndexRow& row, Revision compacted) {
   SetLease(*entry, row.lease);
 }
 
+void KeyIndex::RestoreLease(std::string_view key, RevisionId id, LeaseId lease) {
+  KeyEntry* entry = tree_.Find(key);
+  if (entry != nullptr && entry->latest.id() == id && !entry->leased) SetLease(*entry, lease);
+}
+
 bool KeyIndex::Knows(std::string_view key, RevisionId id) const {
   const KeyEntry* entry = tree_.Find(key);
   return entry != nullptr && entry->latest.id() >= id;
@@ -105,6 +110,7 @@ bool KeyIndex::Knows(std::string_view key, RevisionId id) const {
 void KeyIndex::Drop(std::string_view key, RevisionId tombstone) {
   KeyEntry* entry = tree_.Find(key);
   if (entry == nullptr || entry->latest.id() > tombstone) return;
+  CHECK(RowBytes(*entry) <= history_bytes_);
   history_bytes_ -= RowBytes(*entry);
   Forget(entry);
 }
@@ -218,6 +224,7 @@ void KeyIndex::Push(KeyEntry& entry, Stamp stamp) {
 LeaseId KeyIndex::TakeLease(KeyEntry& entry) {
   if (!entry.leased) return {};
   const auto found = leases_.find(&entry);
+  CHECK(found != leases_.end());
   const LeaseId lease = found->second;
   leases_.erase(found);
   entry.leased = false;
@@ -225,6 +232,7 @@ LeaseId KeyIndex::TakeLease(KeyEntry& entry) {
 }
 
 void KeyIndex::SetLease(KeyEntry& entry, LeaseId lease) {
+  CHECK(!entry.leased);
   if (lease == LeaseId{}) return;
   entry.leased = true;
   leases_.emplace(&entry, lease);

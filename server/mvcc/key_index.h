@@ -96,9 +96,13 @@ class KeyIndex {
   bool Knows(std::string_view key, RevisionId id) const;
   // Removes a key that `tombstone` deleted, unless the key has changed since.
   void Drop(std::string_view key, RevisionId tombstone);
-  // Calls keep(lease, key) for each key with a lease. If it returns false, the key loses its lease.
-  template <typename Keep>
-  void BindLeases(Keep keep);
+  // Gives the key this lease, if `id` is its latest revision and it has none.
+  void RestoreLease(std::string_view key, RevisionId id, LeaseId lease);
+  // Calls visit(lease, key) for each key whose latest record names a lease, which may not exist.
+  template <typename Visit>
+  void VisitLeases(Visit visit) const {
+    for (const auto& [entry, lease] : leases_) visit(lease, entry->key());
+  }
 
   // The revision of the key's record at main revision `at`; nullopt when the key does not exist
   // there.
@@ -214,18 +218,6 @@ void KeyIndex::VisitRows(std::string_view from, Visit visit) const {
     if (entry.leased) row.lease = leases_.at(&entry);
     if (entry.older != nullptr) row.history = {entry.older->stamps(), entry.older->count};
     if (!visit(row)) return;
-  }
-}
-
-template <typename Keep>
-void KeyIndex::BindLeases(Keep keep) {
-  for (auto leased = leases_.begin(); leased != leases_.end();) {
-    if (keep(leased->second, leased->first->key())) {
-      ++leased;
-      continue;
-    }
-    tree_.Find(leased->first->key())->leased = false;
-    leased = leases_.erase(leased);
   }
 }
 

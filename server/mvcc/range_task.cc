@@ -79,7 +79,6 @@ Result<bool> RangeTask::Measure(ReadBudget& budget) {
   if (phase_ == Phase::kCount) {
     if (rest_ && !rest_->Step(budget)) return false;
     if (rest_) answer_.count += rest_->count();
-    row_bytes_ = bytes_;
     std::string summary;
     AppendSummary(&summary);
     bytes_ += summary.size();
@@ -198,7 +197,6 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
     if (ranking_ && !TRY(Rank(budget))) return false;
     RecordReader reader(store_, budget, [this, out](std::string_view record) {
       fields::AppendText(*out, query_.rows_field, record);
-      record_bytes_ += fields::TextSize(record.size());
       return Status();
     });
     if (bytes_ <= kCachedAnswerBytesMax) {
@@ -207,7 +205,6 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
       reader.ShareCached([this, out, lazy](const CachedRecord& record) {
         fields::AppendLength(*out, query_.rows_field, record.size());
         lazy->push_back({out->size(), record});
-        record_bytes_ += fields::TextSize(record.size());
       });
     }
     const bool ended = TRY(WriteRows(budget, reader, out));
@@ -215,7 +212,6 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
     if (!ended && written_ < answer_.rows) return false;
   }
   CHECK(written_ == answer_.rows);
-  if (exact_ && record_bytes_ > row_bytes_) store_.has_dropped_leases_ = true;
   AppendSummary(out);
   phase_ = Phase::kWritten;
   return true;

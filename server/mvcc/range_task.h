@@ -51,12 +51,10 @@ class RangeTask {
   // Returns true when the size of the answer is known, and in every later call.
   Result<bool> Measure(ReadBudget& budget);
   // The size of the answer's body. A row may need a few bytes more if the index lacks its counters
-  // (KeyState), or has dropped its lease (KeyIndex::BindLeases), which leaves no trace.
+  // (KeyState).
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_to_reserve() const;
-  // Whether bytes() is exact, as far as the store knows. A Write that finds a dropped lease makes
-  // this false for all later ranges.
-  bool exact() const { return exact_ && !store_.has_dropped_leases_; }
+  bool exact() const { return exact_; }  // whether bytes() is exact
   // Appends the next part of the body. Returns true when it is complete. With `lazy`, a large body
   // may leave records out, and adds them there. REQUIRES: Measure has returned true, and Write has
   // not.
@@ -89,13 +87,11 @@ class RangeTask {
   std::optional<RangeCount> rest_;  // of the keys at which the scan stopped
   Phase phase_ = Phase::kSelect;
   bool ranked_ = false;
-  bool exact_ = true;             // the index has the counters of every measured row
-  std::int64_t scanned_ = 0;      // keys that the scan has passed, whether or not they are returned
-  std::int64_t written_ = 0;      // rows
-  std::size_t bytes_ = 0;         // of the body
-  std::size_t row_bytes_ = 0;     // of the rows alone, as measured
-  std::size_t record_bytes_ = 0;  // of the rows that were written from records
-  std::size_t page_taken_ = 0;    // by a page's rows so far, each with the most that it may need
+  bool exact_ = true;           // the index has the counters of every measured row
+  std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
+  std::int64_t written_ = 0;    // rows
+  std::size_t bytes_ = 0;       // of the body
+  std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
   RangeAnswer answer_;
 };
 

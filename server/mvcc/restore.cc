@@ -18,6 +18,7 @@ Status TakeCheckpoint(const storage::Reader& reader, Restored* restored) {
   TRY(ReadDropped(reader, head->begin, [&index](RevisionId tombstone, std::string_view key) {
     index.Drop(key, tombstone);
   }));
+  restored->bytes += TRY(RestoreOmittedLeases(reader, &index));
   restored->checkpoint = head;
   restored->revision = std::max(restored->revision, head->begin);
   return {};

@@ -41,14 +41,7 @@ Store::~Store() {
 void Store::Take(Restored restored) {
   index_ = std::move(restored.index);
   count_cache_ = CountCache();
-  index_->BindLeases([this](LeaseId lease, std::string_view key) {
-    if (!parts_.leases->Exists(lease)) {
-      has_dropped_leases_ = true;
-      return false;
-    }
-    parts_.leases->Attach(lease, key);
-    return true;
-  });
+  index_->VisitLeases([this](LeaseId lease, std::string_view key) { MoveLease(key, {}, lease); });
   revision_ = restored.revision;
   committed_revision_ = revision_;
   compact_revision_ = restored.compact_revision;
@@ -65,9 +58,10 @@ void Store::Take(Restored restored) {
 }
 
 void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {
-  if (from == to) return;
-  if (from != LeaseId{}) parts_.leases->Detach(from, key);
-  if (to != LeaseId{}) parts_.leases->Attach(to, key);
+  if (from != to && from != LeaseId{}) parts_.leases->Detach(from, key);
+  // Data from etcd can name a lease that does not exist. If that ID is granted later, the next put
+  // attaches the key, although `from` equals `to`.
+  if (to != LeaseId{} && parts_.leases->Exists(to)) parts_.leases->Attach(to, key);
 }
 
 Result<RangeAnswer> Store::Range(const RangeQuery& query) {

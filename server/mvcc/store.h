@@ -201,8 +201,7 @@ class Store {
   std::unique_ptr<KeyIndex> index_;
   RecordCache cache_;
   CountCache count_cache_;
-  bool has_dropped_leases_ = false;  // some record is known to name a lease that the index lacks
-  std::vector<Pending> pending_;     // puts in the batch, in revision order
+  std::vector<Pending> pending_;  // puts in the batch, in revision order
   Revision revision_{1};
   Revision committed_revision_{1};
   Revision compact_revision_{-1};
@@ -231,7 +230,7 @@ class WriteTxn {
   WriteTxn(const WriteTxn&) = delete;
   WriteTxn& operator=(const WriteTxn&) = delete;
 
-  // REQUIRES: the lease is 0 or exists.
+  // The key is attached to the lease if that exists; the record names it in any case.
   void Put(std::string_view key, std::string_view value, LeaseId lease);
   // Deletes every live key of the range; returns how many.
   std::int64_t DeleteRange(std::string_view key, std::string_view range_end);

@@ -8,6 +8,8 @@ using storage::Family;
 
 WriteTxn::WriteTxn(Store& store) : store_(store), main_(store.revision_ + 1) {
   CHECK(!store_.in_txn_);
+  CHECK(store_.committed_revision_ <= store_.revision_);
+  CHECK(store_.compact_revision_ <= store_.revision_);
   store_.in_txn_ = true;
   store_.writing_.clear();
   store_.counts_.operations = 0;
@@ -22,11 +24,11 @@ Revision WriteTxn::revision() const {
 }
 
 RevisionId WriteTxn::NextId() const {
+  CHECK(!ended_ && store_.in_txn_);
   return {main_, static_cast<std::int64_t>(store_.writing_.size())};
 }
 
 void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) {
-  CHECK(lease == LeaseId{} || store_.parts_.leases->Exists(lease));
   ++store_.counts_.operations;
   ++store_.counts_.puts;
   store_.counts_.put_bytes += key.size() + value.size();
@@ -40,6 +42,7 @@ void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) 
   EncodeTo(record, place);
   store_.cache_.NoteReplaced(written.previous);
   store_.cache_.Add(id, {place, bytes});
+  CHECK(store_.pending_.empty() || store_.pending_.back().id < id);
   store_.pending_.push_back({id, op});
   store_.writing_.push_back({id, false, op, written.previous});
   store_.NoteWritten(store_.writing_.back(), {place, bytes});
@@ -90,6 +93,7 @@ Result<std::optional<std::string>> WriteTxn::Get(std::string_view key) {
 
 Revision WriteTxn::End() {
   CHECK(!ended_);
+  CHECK(main_ == store_.revision_ + 1);
   ended_ = true;
   if (store_.counts_.operations > 1) ++store_.counts_.txns;
   store_.in_txn_ = false;
@@ -110,6 +114,8 @@ void WriteTxn::Tell() {
     std::string_view bytes = batch.value(batch.ops()[written.op]);
     Record record;
     CHECK(Decode(bytes, &record));
+    CHECK(written.id.main == main_);
+    CHECK(written.deleted || record.mod_revision == main_);
     if (written.deleted) {
       deletions.push_back(Encode({record.key, {}, main_, 0, {}, {}}));
       bytes = deletions.back();

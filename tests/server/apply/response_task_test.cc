@@ -4,6 +4,7 @@
 
 #include <google/protobuf/text_format.h>
 
+#include "server/apply/txn.h"
 #include "tests/server/apply/machine.h"
 
 namespace quorate::server::apply {
@@ -72,6 +73,20 @@ class LargeResponseTest : public testing::Test {
                {.backend = &machine_.backend(), .batch = &batch_, .leases = &no_leases_})
         .value();
   }
+  void CommitBatch() {
+    ASSERT_TRUE(machine_.backend().Commit(batch_, machine_.backend().position()).ok());
+    batch_.Clear();
+  }
+  // A member that has just started, and lacks the leases, announces the right size.
+  void ExpectExactPartsAfterAStart() {
+    const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l'");
+    const auto store = OpenWithoutLeases();
+    const Reads reads(*store, {});
+    const Result<Parts> parts = ReadInParts(reads, request);
+    ASSERT_TRUE(parts.ok()) << parts.error().message;
+    EXPECT_GT(parts->size(), 10U);
+    EXPECT_TRUE(Joined(*parts) == reads.Range(request, Term{2}).value());
+  }
   void PutLeased(const std::string& key) {
     const auto grant = Parse<etcdserverpb::LeaseGrantRequest>("ID: 5 TTL: 60");
     ASSERT_EQ(machine_.Ask({}, RequestField::kLeaseGrant, grant), "ok");
@@ -95,7 +110,7 @@ TEST_F(LargeResponseTest, SharedRecordsGiveTheSameBytes) {
   }
 }
 
-// A database from etcd can have such keys. The index drops their lease, and the record keeps it.
+// A database from etcd can have such keys.
 TEST_F(LargeResponseTest, ReturnsAKeyWhoseLeaseDoesNotExist) {
   PutLeased("k1");
   const auto store = OpenWithoutLeases();
@@ -152,21 +167,65 @@ TEST_F(LargeResponseTest, AResponseOfUncertainSizeIsWrittenWhole) {
   EXPECT_TRUE(parts[0] == reads.Range(request, Term{2}).value());
 }
 
-TEST_F(LargeResponseTest, ADroppedLeaseThatACheckpointHidesFailsOneResponseAtMost) {
+// The index dropped a lease that did not exist, so the first large response after a start was
+// longer than announced. Go clients reported "unexpected EOF".
+TEST_F(LargeResponseTest, AMissingLeaseCountsInTheSizeWithAndWithoutACheckpoint) {
   PutLeased("k1");
-  const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l'");
-  auto store = OpenWithoutLeases();
-  const Parts whole = ReadInParts(Reads(*store, {}), request).value();
-  EXPECT_EQ(whole.size(), 1U);
+  ExpectExactPartsAfterAStart();
+  ASSERT_TRUE(OpenWithoutLeases()->CheckpointStep(1000));
+  CommitBatch();
+  ExpectExactPartsAfterAStart();
+  EXPECT_EQ(mvcc::Restore(machine_.backend())->bytes, 0U) << "the start read the history";
+}
 
-  ASSERT_TRUE(store->CheckpointStep(1000));
-  ASSERT_TRUE(machine_.backend().Commit(batch_, machine_.backend().position()).ok());
-  batch_.Clear();
-  store = OpenWithoutLeases();
-  const Result<Parts> first = ReadInParts(Reads(*store, {}), request);
-  ASSERT_FALSE(first.ok());
-  EXPECT_EQ(first.error().code, Code::kUnavailable);
-  EXPECT_TRUE(ReadInParts(Reads(*store, {}), request).value() == whole);
+TEST_F(LargeResponseTest, AMissingLeaseThatAnOlderCheckpointOmitsCountsInTheSize) {
+  PutLeased("k1");
+  mvcc::KeyIndex without_leases;
+  OpenWithoutLeases()->VisitIndex("", [&](mvcc::IndexRow row) {
+    row.lease = {};
+    without_leases.Append(row, Revision{0});
+    return true;
+  });
+  without_leases.FinishAppends();
+  ASSERT_TRUE(mvcc::CheckpointWalk({}, Revision{602}).Step(without_leases, 1000, &batch_));
+  batch_.Delete(storage::Family::kIndex, "leases");
+  CommitBatch();
+  ExpectExactPartsAfterAStart();
+
+  batch_.Put(storage::Family::kIndex, "leases", "the head from before a rollback");
+  CommitBatch();
+  ExpectExactPartsAfterAStart();
+}
+
+// This request failed a CHECK on every member, and again at every start.
+TEST_F(LargeResponseTest, APutWithIgnoreLeaseKeepsAMissingLease) {
+  PutLeased("k1");
+  const auto store = OpenWithoutLeases();
+  mvcc::WriteTxn txn(*store);
+  EXPECT_TRUE(ApplyPut({.key = "k1", .value = "new", .ignore_lease = true}, txn, no_leases_).ok());
+  txn.End();
+  const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k1'");
+  etcdserverpb::RangeResponse response;
+  ASSERT_TRUE(response.ParseFromString(ReadInSteps(Reads(*store, {}), request)));
+  EXPECT_EQ(response.kvs(0).value(), "new");
+  EXPECT_EQ(response.kvs(0).lease(), 5);
+}
+
+TEST_F(LargeResponseTest, APutAttachesAKeyOnceItsMissingLeaseIsGranted) {
+  PutLeased("k1");
+  ASSERT_TRUE(machine_.Put("k2", "leased", 5).ok());
+  ASSERT_TRUE(machine_.applier().Commit().ok());
+  const auto store = OpenWithoutLeases();
+  ASSERT_TRUE(no_leases_.Grant(LeaseId{5}, 60, batch_).ok());
+  mvcc::WriteTxn txn(*store);
+  txn.Put("k1", "attached", LeaseId{5});
+  txn.Put("k1", "attached once", LeaseId{5});
+  txn.Put("k2", "was never attached", LeaseId{});
+  txn.End();
+  const lease::KeyList keys = no_leases_.Revoke(LeaseId{5}, batch_).value();
+  std::string revoked;
+  for (const std::string_view key : keys) revoked += key;
+  EXPECT_EQ(revoked, "k1");
 }
 
 }  // namespace

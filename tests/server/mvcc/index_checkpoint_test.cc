@@ -202,7 +202,7 @@ TEST_F(IndexCheckpointTest, DamageIsNoticedAndTheHistoryReadInstead) {
   for (int i = 0; i < 10; ++i) Put("key" + std::to_string(i), "v");
   Checkpoint();
   std::vector<std::pair<std::string, std::string>> rows;
-  for (auto row = backend_->Scan(Family::kIndex, "", ""); row->Valid(); row->Next()) {
+  for (auto row = backend_->Scan(Family::kIndex, "", "leases"); row->Valid(); row->Next()) {
     rows.emplace_back(row->key(), row->value());
   }
   ASSERT_EQ(rows.size(), 5U);
