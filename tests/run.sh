@@ -12,6 +12,8 @@
 #   --label LABEL  runs only the tests with this ctest label; unless you name a tier, from both of those above
 #   --slow         the tests that take hours: sanitizers, all mutants, etcd's test suite, upgrades and long runs.
 #                  --list shows the parts. PART is the name of one, or of a group such as "e2e".
+#   --slow release what a release must pass, in about 90 minutes once built: the upgrade from the previous release and
+#                  the rollback, the test suites of etcd and Kubernetes, and the thread and address sanitizers
 #
 # Needs root on Debian 12, Go 1.26 or newer, and Node.js. The last line of the output is the summary. The log is
 # build/release/tests.log; each slow part has its own in build/release/slow. See also tests/README.md.
@@ -56,6 +58,8 @@ parse() {
       --list) LIST=yes ;;
       -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
       -*) die "unknown option '$1'; see $0 --help" ;;
+      release) SLOW_PARTS+=("${RELEASE_PARTS[@]}") ;;
+      release.*) SLOW_PARTS+=("platforms.${1#*.}") ;;  # the old names of these parts
       *) SLOW_PARTS+=("$1") ;;
     esac
     shift
@@ -63,7 +67,7 @@ parse() {
   if [ "$TIER" = slow ]; then
     [[ -n $E2E && -z $LABELS ]] || die "--slow takes names of parts, not --label or --no-e2e; see $0 --slow --list"
   elif [[ -n $LIST || ${#SLOW_PARTS[@]} -gt 0 ]]; then
-    die "'${SLOW_PARTS[0]:---list}' is only valid with --slow; see $0 --help"
+    die "--list and the names of parts are only valid with --slow; see $0 --help"
   elif [ -z "$TIER" ]; then
     TIER=${LABELS:+both}
     : "${TIER:=default}"

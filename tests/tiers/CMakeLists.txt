@@ -15,10 +15,10 @@ quorate_slow_test(conformance.etcd_suite_mixed tests/conformance/suite/run --bui
 quorate_slow_test(conformance.etcd_versions tests/peers/etcd-versions)
 quorate_slow_test(conformance.etcd_migration python3 -B tests/server/app/scripts/migration_test.py)
 
-quorate_slow_test(release.arm64 tests/release/arm64.sh)
-quorate_slow_test(release.dockerfile tests/release/dockerfile.sh)
-quorate_slow_test(release.oldest_kubernetes tests/release/kubernetes_version.sh --oldest mission cluster_chart)
-quorate_slow_test(release.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission scale repair users)
+quorate_slow_test(platforms.arm64 tests/release/arm64.sh)
+quorate_slow_test(platforms.dockerfile tests/release/dockerfile.sh)
+quorate_slow_test(platforms.oldest_kubernetes tests/release/kubernetes_version.sh --oldest mission cluster_chart)
+quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission scale repair users)
 
 quorate_slow_test(sanitizers.thread tests/sanitizers/run thread --chaos 2)
 quorate_slow_test(sanitizers.address tests/sanitizers/run address --chaos 2)
