@@ -46,6 +46,16 @@ Status TakeHistory(const storage::Reader& reader, Restored* restored) {
                       std::to_string(count->totals.keys) + " that the key index counted");
 }
 
+// A checkpoint can know revisions that the history has lost. The next write would reuse them.
+Status CheckIndexIsNotAhead(const Restored& restored) {
+  for (auto key = restored.index->Seek(""); key.Valid(); key.Next()) {
+    if (key.entry().latest.main() <= restored.revision) continue;
+    return DamagedStore("the history ends at revision " + std::to_string(restored.revision.value) +
+                        ", but the key index has a later one");
+  }
+  return {};
+}
+
 // A state with an empty index.
 Result<Restored> ReadMarks(const storage::Reader& reader) {
   Restored restored;
@@ -101,6 +111,7 @@ Result<Restored> Restore(const storage::Reader& reader) {
     restored.refused = taken.error().message;
   }
   if (!restored.checkpoint) TRY(TakeHistory(reader, &restored));
+  if (restored.checkpoint) TRY(CheckIndexIsNotAhead(restored));
   return restored;
 }
 

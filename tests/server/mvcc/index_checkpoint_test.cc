@@ -227,6 +227,17 @@ TEST_F(IndexCheckpointTest, DamageIsNoticedAndTheHistoryReadInstead) {
   EXPECT_TRUE(Read().checkpoint.has_value());
 }
 
+// The store opened, and the next put of the key failed a CHECK.
+TEST_F(IndexCheckpointTest, AHistoryThatEndsBeforeItsCheckpointIsRefused) {
+  KeyIndex index;
+  index.Put("a", {Revision{2}, 0}, LeaseId{});
+  ASSERT_TRUE(CheckpointWalk({}, Revision{1}).Step(index, 10, &batch_));
+  Commit();
+  const auto restored = Restore(*backend_);
+  ASSERT_FALSE(restored.ok());
+  EXPECT_EQ(restored.error().code, Code::kDataLoss);
+}
+
 TEST_F(IndexCheckpointTest, TheWorkedExampleOfTheFormat) {
   leases_.known = {LeaseId{9}};
   Put("a", "1");
