@@ -6,19 +6,17 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <utility>
 
 #include "foundation/base/check.h"
 
 namespace quorate::io {
 
-DirectWriter::DirectWriter(int fd, std::uint64_t offset, std::string tail)
+DirectWriter::DirectWriter(int fd, std::uint64_t offset)
     : fd_(fd),
       flags_(fcntl(fd, F_GETFL)),
       error_(fcntl(fd, F_SETFL, flags_ | O_DIRECT) == 0 ? 0 : errno),
-      offset_(offset),
-      tail_(std::move(tail)) {
-  CHECK(tail_.size() == offset_ % kBlockBytes);
+      offset_(offset) {
+  CHECK(offset_ % kBlockBytes == 0);
 }
 
 DirectWriter::~DirectWriter() {

@@ -23,8 +23,8 @@ class DirectWriter {
   // Smaller writes are possible on some devices, but most would read and rewrite this much anyway.
   static constexpr std::size_t kBlockBytes = 4096;
 
-  // Continues at `offset`. `tail`: the file's bytes from the start of that block up to the offset.
-  DirectWriter(int fd, std::uint64_t offset, std::string tail);
+  // Continues at `offset`. REQUIRES: it is the start of a block.
+  DirectWriter(int fd, std::uint64_t offset);
   ~DirectWriter();
   DirectWriter(const DirectWriter&) = delete;
   DirectWriter& operator=(const DirectWriter&) = delete;

@@ -146,9 +146,14 @@ class RealFile final : public File {
   Status WriteDirect(std::uint64_t offset, Bytes bytes, std::uint64_t zeros) override {
     if (direct_unsupported_) return File::WriteDirect(offset, bytes, zeros);
     if (!direct_ || direct_->offset() != offset) {
-      std::string tail(offset % DirectWriter::kBlockBytes, '\0');
-      TRY(ReadAt(offset - tail.size(), std::as_writable_bytes(std::span(tail))));
-      direct_.emplace(fd_, offset, std::move(tail));
+      // A direct write would have to read the start of this block and write it again, unchecked.
+      const std::size_t rest = (DirectWriter::kBlockBytes - offset % DirectWriter::kBlockBytes) %
+                               DirectWriter::kBlockBytes;
+      if (bytes.size() < rest) return File::WriteDirect(offset, bytes, zeros);
+      TRY(WriteAt(offset, bytes.first(rest)));
+      bytes = bytes.subspan(rest);
+      offset += rest;
+      direct_.emplace(fd_, offset);
     }
     const int error = direct_->Write(AsText(bytes), zeros);
     if (error == 0) {
