@@ -6,6 +6,7 @@
 #include "backup/offline/restored_database.h"
 #include "server/membership/ids.h"
 #include "server/membership/initial_cluster.h"
+#include "server/snapshot/database_checksums.h"
 #include "server/wal/writer.h"
 #include "server/wire/raftpb.h"
 
@@ -96,8 +97,8 @@ Status WriteLog(io::Disk& disk, const std::string& directory, const Plan& plan) 
 }
 
 // Builds the member in the directory `building`, and moves it to its place when it is complete.
-Status BuildMember(io::Disk& disk, std::string_view path, const RestoreOptions& options, Plan& plan,
-                   const std::string& building) {
+Status BuildMember(io::ChecksummedDisk& disk, std::string_view path, const RestoreOptions& options,
+                   Plan& plan, const std::string& building) {
   Restored& restored = plan.restored;
   TRY(io::RemoveTree(disk, building));
   TRY(disk.MakeDirectories(building + "/snap"));
@@ -107,7 +108,7 @@ Status BuildMember(io::Disk& disk, std::string_view path, const RestoreOptions& 
       TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes, options.may_move_file));
   restored.revision = revisions.latest;
   restored.revision_bumped = revisions.bumped;
-  TRY(disk.SyncDirectory(building + "/snap"));
+  TRY(server::snapshot::SaveChecksums(disk, building + "/snap/db"));  // syncs the directory
 
   // If the log is in another directory, it is complete before the database gets its name.
   const bool apart = !options.wal_directory.empty();
@@ -125,6 +126,12 @@ Status BuildMember(io::Disk& disk, std::string_view path, const RestoreOptions& 
 }  // namespace
 
 Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
+                                 const RestoreOptions& options) {
+  io::ChecksummedDisk checked(disk);
+  return RestoreSnapshot(checked, path, options);
+}
+
+Result<Restored> RestoreSnapshot(io::ChecksummedDisk& disk, std::string_view path,
                                  const RestoreOptions& options) {
   Plan plan = TRY(MakePlan(options));
   const Restored& restored = plan.restored;

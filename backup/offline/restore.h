@@ -21,7 +21,7 @@
 
 #include "backup/offline/completeness.h"
 #include "backup/offline/later_history.h"
-#include "foundation/io/disk.h"
+#include "foundation/io/checksummed_disk.h"
 #include "server/membership/member.h"
 #include "server/snapshot/restore_files.h"
 
@@ -62,6 +62,9 @@ struct Restored {
 };
 
 Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
+                                 const RestoreOptions& options);
+// The same for a file that the caller has written through this disk.
+Result<Restored> RestoreSnapshot(io::ChecksummedDisk& disk, std::string_view path,
                                  const RestoreOptions& options);
 
 }  // namespace quorate::backup::offline

@@ -26,7 +26,7 @@ void Attribute(const Error& error, snapshot::Stage& stage) {
 // Fetch has checked the file's SHA-256. A plain file may have got that from Fetch itself, so only
 // the copying of its rows can show that it is sound.
 Result<offline::Restored> RestoreFetched(const objectstore::ObjectStore& store,
-                                         const snapshot::Entry& entry, io::Disk& disk,
+                                         const snapshot::Entry& entry, io::ChecksummedDisk& disk,
                                          const std::string& path, offline::RestoreOptions options) {
   options.skip_hash_check = true;
   options.may_move_file = !entry.plain;
@@ -58,7 +58,7 @@ Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store
 }
 
 Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
-                                       const snapshot::Entry& entry, io::Disk& disk,
+                                       const snapshot::Entry& entry, io::ChecksummedDisk& disk,
                                        const std::string& folder, const std::string& snapshot,
                                        offline::LaterHistory* later) {
   offline::RestoreOptions options;
@@ -120,9 +120,10 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   }
   TRY(disk.MakeDirectories(directory));
   TRY(CheckDiskSpace(disk, directory, entry));
-  TRY(snapshot::Fetch(store, entry, disk, snapshot, watcher, stage));
+  io::ChecksummedDisk checked(disk);
+  TRY(snapshot::Fetch(store, entry, checked, snapshot, watcher, stage));
   stage = snapshot::Stage::kDisk;
-  auto restored = RestoreFetched(store, entry, disk, snapshot, options);
+  auto restored = RestoreFetched(store, entry, checked, snapshot, options);
   if (!restored.ok()) Attribute(restored.error(), stage);
   const Status removed = io::RemoveTree(disk, snapshot);
   if (!restored.ok()) return std::move(restored).error();
@@ -142,12 +143,13 @@ Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Ent
   TRY(disk.MakeDirectories(folder));
   const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
   Result<VerifyResult> result = VerifyResult{};
-  Status fetched = snapshot::Fetch(store, entry, disk, snapshot, watcher, stage);
+  io::ChecksummedDisk checked(disk);
+  Status fetched = snapshot::Fetch(store, entry, checked, snapshot, watcher, stage);
   if (!fetched.ok()) {
     result = std::move(fetched).error();
   } else if (!checksum_only) {
     stage = snapshot::Stage::kDisk;
-    result = RestoreAndCompare(store, entry, disk, folder, snapshot, later);
+    result = RestoreAndCompare(store, entry, checked, folder, snapshot, later);
     if (!result.ok()) Attribute(result.error(), stage);
   } else if (entry.plain) {
     result = FileRevision(disk, snapshot, stage);

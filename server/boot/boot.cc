@@ -11,6 +11,7 @@
 #include "server/boot/storage_budget.h"
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
+#include "server/snapshot/database_checksums.h"
 #include "server/snapshot/member_rows.h"
 #include "server/snapshot/restore_files.h"
 #include "server/statemachine/incoming.h"
@@ -184,7 +185,9 @@ class Booting {
   }
 
   Result<Step> Import(const storage::Options& store) {
-    const EtcdDirectory found = TRY(InspectEtcdDirectory(options_, disk_));
+    io::ChecksummedDisk disk(disk_);
+    TRY(snapshot::LoadChecksums(disk, SnapshotDirectory(options_) + "/db"));
+    const EtcdDirectory found = TRY(InspectEtcdDirectory(options_, disk));
     if (Step step = guard::RefuseOtherCluster(options_.expected_cluster_id, found.identity.cluster,
                                               options_.data_dir)) {
       return step;
@@ -196,7 +199,7 @@ class Booting {
         return step;
       }
     }
-    boot_.backend = TRY(ImportEtcdDirectory(options_, disk_, found, store));
+    boot_.backend = TRY(ImportEtcdDirectory(options_, disk, found, store));
     return Step();
   }
 

@@ -9,6 +9,7 @@
 #include "server/mvcc/restore.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
+#include "server/snapshot/database_checksums.h"
 #include "server/snapshot/member_rows.h"
 #include "server/snapshot/snap_file.h"
 
@@ -245,6 +246,7 @@ Status RetireEtcdDatabase(io::Disk& disk, std::string_view directory, const Impo
   const std::string database = io::JoinPath(directory, "db");
   const bool redundant = imported.position.term == kRestoredTerm && imported.ignored.empty();
   TRY(redundant ? disk.Remove(database) : disk.Rename(database, database + ".imported"));
+  TRY(io::RemoveTree(disk, ChecksumsPathOf(database)));
   return disk.SyncDirectory(directory);
 }
 

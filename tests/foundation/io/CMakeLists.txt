@@ -1,1 +1,1 @@
-quorate_test(io SOURCES program_test.cc srv_records_test.cc USES io LABELS unit)
+quorate_test(io SOURCES checksummed_disk_test.cc program_test.cc srv_records_test.cc USES base io test_peers LABELS unit)
