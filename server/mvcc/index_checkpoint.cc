@@ -7,6 +7,7 @@
 #include "foundation/base/check.h"
 #include "foundation/base/crc32c.h"
 #include "foundation/base/fields.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/mvcc/record.h"
 
 namespace quorate::server::mvcc {
@@ -276,7 +277,7 @@ Result<std::uint64_t> RestoreOmittedLeases(const storage::Reader& reader, KeyInd
   TRY(reader.Get(Family::kIndex, kAllLeasesRow, &complete_head));
   std::uint64_t bytes = 0;
   if (head == complete_head) return bytes;
-  const auto cursor = reader.Scan(Family::kRev, "", "");
+  const auto cursor = TRY(ScanChecked(reader, Family::kRev));
   for (; cursor->Valid(); cursor->Next()) {
     const auto row = DecodeRowName(cursor->key());
     const std::string_view value = cursor->value();
