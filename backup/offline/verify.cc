@@ -9,6 +9,7 @@
 #include "server/snapshot/snap_file.h"
 #include "server/storage/rocks_backend.h"
 #include "server/wal/reader.h"
+#include "server/wal/restored_log.h"
 #include "server/wal/segment.h"
 
 namespace quorate::backup::offline {
@@ -97,6 +98,10 @@ class Check {
         !marks->empty() && marks->back().index > reached && HasReceived(marks->back().index);
     if (waits)
       verified_.notes.push_back("a received snapshot waits to be installed at the next start");
+    if (!waits && reached == LogIndex{} && verified_.problems.empty() &&
+        server::wal::IsRestoredLog(*marks) && !TRY(io::Exists(disk_, member_ + "/snap/db"))) {
+      Complain("store", "it is missing, and the log lacks the restored data");
+    }
     const auto begin = std::find_if(marks->rbegin(), marks->rend(), [&](const auto& mark) {
       return waits || mark.index <= reached;
     });

@@ -41,6 +41,7 @@ class StoreCheck {
     TRY(CheckKeyIndex());
     TRY(ReadMembers());
     CheckMembers();
+    TRY(ReadOtherFamilies());
     return std::move(facts_);
   }
 
@@ -231,6 +232,16 @@ class StoreCheck {
   static bool Agree(const server::mvcc::IndexRow& row, const Key& key) {
     return row.latest.id() == key.id && row.version == key.version &&
            row.create_revision.value == key.create && row.lease.value == key.lease;
+  }
+
+  // Tests their checksums.
+  Status ReadOtherFamilies() {
+    for (const Family family : {Family::kMeta, Family::kAuth, Family::kAlarm, Family::kIndex}) {
+      const auto cursor = store_.Scan(family, "", "");
+      while (cursor->Valid()) cursor->Next();
+      TRY(cursor->status());
+    }
+    return {};
   }
 
   Status ReadMembers() {

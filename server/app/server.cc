@@ -184,7 +184,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   machine_options.observer = &observer;
   auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
                                             services, *tokens);
-  if (!opened.ok()) return boot::ToExitReason(opened.error());
+  if (!opened.ok()) return boot::ToExitReason(boot::DescribeDamage(opened.error()));
   machine = std::move(*opened);
   const auto roster = machine->cluster().roster();
   if (statemachine::RemovedForGood(*roster, boot.self, boot.start)) {

@@ -5,6 +5,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
+#include "server/boot/damage_marker.h"
 #include "server/boot/etcd_import.h"
 #include "server/boot/force_new_cluster.h"
 #include "server/boot/logged_members.h"
@@ -180,7 +181,9 @@ class Booting {
     if (TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"))) return Import(store);
     TRY(statemachine::RemovePartial(disk_, SnapshotDirectory(options_)));
     TRY(disk_.SyncDirectory(SnapshotDirectory(options_)));  // an import's marker must not return
-    boot_.backend = TRY(storage::OpenRocksBackend(StorePath(), store));
+    auto opened = storage::OpenRocksBackend(StorePath(), store);
+    if (!opened.ok()) return DescribeDamage(opened.error());
+    boot_.backend = std::move(*opened);
     return Step();
   }
 

@@ -5,15 +5,14 @@
 #include "server/statemachine/verify_database.h"
 
 namespace quorate::server::boot {
-namespace {
 
-std::string DescribeDamage(const Error& error) {
-  return "this member's database is damaged: " + error.message +
-         "; remove this member and add it again with an empty data directory, or restore a backup "
-         "if no other member has the data";
+Error DescribeDamage(Error error) {
+  if (error.code != Code::kDataLoss) return error;
+  error.message = "this member's database is damaged: " + error.message +
+                  "; remove this member and add it again with an empty data directory, or restore "
+                  "a backup if no other member has the data";
+  return error;
 }
-
-}  // namespace
 
 std::optional<guard::ExitReason> DamageMarker::RecordDamage(
     const storage::Backend& database) const {
@@ -22,19 +21,16 @@ std::optional<guard::ExitReason> DamageMarker::RecordDamage(
   const Status written = io::WriteFile(disk_, path_, AsBytes(health.error().message + "\n"));
   if (!written.ok())
     log::Warn("failed to mark the database as damaged", {{"error", written.error().message}});
-  return guard::ExitReason{ExitCode::kDataUnusable, DescribeDamage(health.error())};
+  return guard::ExitReason{ExitCode::kDataUnusable, DescribeDamage(health.error()).message};
 }
 
 Status DamageMarker::VerifyIfMarked(const storage::Reader& database) const {
   if (!TRY(io::Exists(disk_, path_))) return {};
   log::Warn("verifying the whole database, because the last run found damage", {{"marker", path_}});
-  Status verified = statemachine::VerifyDatabase(database);
-  if (verified.ok()) {
-    log::Warn("the database is intact now; check this machine's disk and memory");
-    return disk_.Remove(path_);
-  }
-  if (verified.error().code != Code::kDataLoss) return verified;
-  return Error{Code::kDataLoss, DescribeDamage(verified.error())};
+  const Status verified = statemachine::VerifyDatabase(database);
+  if (!verified.ok()) return DescribeDamage(verified.error());
+  log::Warn("the database is intact now; check this machine's disk and memory");
+  return disk_.Remove(path_);
 }
 
 }  // namespace quorate::server::boot

@@ -17,6 +17,9 @@
 
 namespace quorate::server::boot {
 
+// Adds what to do to an error of the database, if it means damage.
+Error DescribeDamage(Error error);
+
 class DamageMarker {
  public:
   DamageMarker(io::Disk& disk, const std::string& data_directory)

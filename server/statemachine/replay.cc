@@ -12,6 +12,7 @@
 #include "server/statemachine/incoming.h"
 #include "server/wal/reader.h"
 #include "server/wal/repair.h"
+#include "server/wal/restored_log.h"
 #include "server/wal/segment.h"
 #include "server/wire/raftpb.h"
 
@@ -70,6 +71,11 @@ Result<Replayed> ReplayLog(io::Disk& disk, const std::string& wal_directory,
   const auto marks = TRY(wal::NewestSnapshots(disk, wal_directory, stored));
   TRY(InstallReceived(disk, snapshot_directory, marks, backend));
   const LogIndex applied = backend.position().index;
+  if (applied == LogIndex{} && wal::IsRestoredLog(marks)) {
+    return Error{Code::kDataLoss,
+                 "the database is missing, and the log lacks the restored data; remove this member "
+                 "and add it again, or restore a backup"};
+  }
   const wal::SnapshotMark* best = nullptr;
   for (const wal::SnapshotMark& mark : marks) {
     if (mark.index <= applied && (best == nullptr || mark.index >= best->index)) best = &mark;

@@ -106,6 +106,20 @@ class Spoken final : public rocksdb::Logger {
   }
 };
 
+// Without the file CURRENT, RocksDB would begin an empty database and delete the table files.
+Result<bool> IsNewStore(const std::string& path) {
+  std::error_code failed;
+  bool has_tables = false;
+  for (std::filesystem::directory_iterator file(path, failed), end; !failed && file != end;
+       file.increment(failed)) {
+    if (file->path().filename() == "CURRENT") return false;
+    has_tables = has_tables || file->path().extension() == ".sst";
+  }
+  if (failed) return Error{Code::kInternal, "list " + path + ": " + failed.message()};
+  if (has_tables) return Error{Code::kDataLoss, "open storage " + path + ": CURRENT is missing"};
+  return true;
+}
+
 // Creates a new store. DB::Open would write, sync and read back the options once for each family;
 // this does so only twice. After a crash in between, the next Open creates the missing families.
 rocksdb::Status CreateAll(const rocksdb::DBOptions& database, const std::string& path,
@@ -223,12 +237,13 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
   const auto families = MakeFamilies(options, [progress] { return progress->rows(); });
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   rocksdb::DB* db = nullptr;
-  const bool fresh = !std::filesystem::exists(path + "/CURRENT", failed);
+  const bool fresh = TRY(IsNewStore(path));
   const rocksdb::Status opened = fresh ? CreateAll(database, path, families, &handles, &db)
                                        : rocksdb::DB::Open(database, path, families, &handles, &db);
   if (!opened.ok()) {
     Error error = ToError(opened, "open storage " + path);
     if (IsHeldElsewhere(opened)) error.code = Code::kUnavailable;
+    if (!fresh && HasErrno(opened, ENOENT)) error.code = Code::kDataLoss;
     return error;
   }
   progress->Measure(*db);

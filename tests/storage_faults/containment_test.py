@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import json
 import pathlib
+import shutil
 import socket
 import tempfile
 import unittest
@@ -73,6 +74,28 @@ class ContainmentTest(unittest.TestCase):
         self.leader.start()
         self.model.check(self.leader)
         self.assertFalse((self.leader.directory / "member/damaged").exists())
+
+    def test_a_restored_member_that_lacks_files_never_starts_without_its_data(self):
+        self.leader.start()
+        quoratectl("snapshot", "save", self.work / "saved.db", f"--endpoints={self.leader.url}")
+        member = self.members[1]
+        quoratectl("snapshot", "restore", self.work / "saved.db", *member.identity())
+        member.start()
+        member.stop()
+        store = member.directory / "member/store"
+        for path in (store / "CURRENT", store / (store / "CURRENT").read_text().strip(), store):
+            path.rename(self.work / "lost")
+            with self.assertRaises(OpenFailure):
+                quoratectl("verify", member.directory)
+            for _ in range(2):
+                member.launch()
+                self.assertEqual(member.wait(), DATA_UNUSABLE, path)
+                self.assertTrue(member.logged("restore a backup"))
+            if path == store:
+                shutil.rmtree(store)
+            (self.work / "lost").rename(path)
+        member.start()
+        self.model.check(member)
 
     def test_the_periodic_check_finds_damage_that_no_client_reads(self):
         self.leader.flags.append("--corrupt-check-time=200ms")
