@@ -221,12 +221,16 @@ TEST(JwtTest, ATokenHasTwoDots) {
 // arrays, and copying them overflowed the stack.
 TEST(JwtTest, ADeeplyNestedTokenDoesNotCrash) {
   const SigningKey key = Load("HS256", "a secret");
-  constexpr std::size_t kDepth = 300'000;
-  const std::string deep = std::string(kDepth, '[') + std::string(kDepth, ']');
-  const std::string header = R"({"alg":"HS256","x":)" + deep + "}";
-  const std::string claims = R"({"username":"alice","revision":7,"x":)" + deep + "}";
-  EXPECT_EQ(ReadJwt(key, EncodeBase64(header, Base64::kUrl) + ".e30.e30", kNow), std::nullopt);
-  EXPECT_EQ(ReadJwt(key, Signed(key, header, claims), kNow), (Caller{"alice", 7}));
+  const auto read_signed = [&key](std::size_t depth) {
+    const std::string deep = std::string(depth, '[') + std::string(depth, ']');
+    const std::string header = R"({"alg":"HS256","x":)" + deep + "}";
+    const std::string claims = R"({"username":"alice","revision":7,"x":)" + deep + "}";
+    EXPECT_EQ(ReadJwt(key, EncodeBase64(header, Base64::kUrl) + ".e30.e30", kNow), std::nullopt);
+    return ReadJwt(key, Signed(key, header, claims), kNow);
+  };
+  // Go's JSON parser, and so etcd, accepts 10,000 levels.
+  EXPECT_EQ(read_signed(9'999), (Caller{"alice", 7}));
+  EXPECT_EQ(read_signed(300'000), std::nullopt);
 }
 
 TEST(SigningKeyTest, RefusesKeysThatDoNotFit) {
