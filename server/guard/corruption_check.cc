@@ -106,9 +106,8 @@ void CorruptionCheck::EndAttempt(const Status& outcome) {
   }
   if (outcome.error().code == Code::kDataLoss) differs_ = true;
   const std::uint64_t bytes = context_.applier->quota().used();
-  pending_->attempts +=
-      1 + static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
-  if (pending_->attempts < kAttemptsMax) return;
+  const int weight = 1 + static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
+  if (++pending_->attempts * weight < kAttemptsMax) return;
   pending_.reset();
   context_.observer->HashCheckFailed();
   log::Warn("failed to complete the corruption check", {{"error", outcome.error().message}});
