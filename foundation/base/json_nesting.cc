@@ -4,13 +4,8 @@
 #include <string>
 
 namespace quorate {
-namespace {
 
-constexpr int kDepthMax = 32;
-
-}  // namespace
-
-Status CheckNesting(std::string_view json) {
+Status CheckNesting(std::string_view json, int depth_max) {
   int depth = 0;
   bool quoted = false;
   for (std::size_t i = 0; i < json.size(); ++i) {
@@ -20,9 +15,9 @@ Status CheckNesting(std::string_view json) {
     } else if (c == '"') {
       quoted = !quoted;
     } else if (!quoted && (c == '{' || c == '[')) {
-      if (++depth > kDepthMax) {
+      if (++depth > depth_max) {
         return Error{Code::kInvalidArgument,
-                     "json: nested deeper than " + std::to_string(kDepthMax) + " levels"};
+                     "json: nested deeper than " + std::to_string(depth_max) + " levels"};
       }
     } else if (!quoted && (c == '}' || c == ']')) {
       --depth;

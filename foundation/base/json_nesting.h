@@ -12,7 +12,7 @@
 
 namespace quorate {
 
-// Errors: InvalidArgument above 32 levels. No valid message to a member is that deep.
-Status CheckNesting(std::string_view json);
+// Errors: InvalidArgument above `depth_max` levels. No valid message to a member has more than 32.
+Status CheckNesting(std::string_view json, int depth_max = 32);
 
 }  // namespace quorate

@@ -2,26 +2,17 @@
 
 #include <nlohmann/json.hpp>
 
+#include "foundation/base/json_nesting.h"
+
 namespace quorate {
 namespace {
 
 // Copying and printing a value are recursive. Kubernetes accepts 10,000 levels in an object, and a
 // list of objects adds a few.
-constexpr std::ptrdiff_t kJsonDepthMax = 10'100;
+constexpr int kJsonDepthMax = 10'100;
 
 bool IsNestedTooDeeply(std::string_view text) {
-  if (std::ssize(text) <= 2 * kJsonDepthMax) return false;
-  std::ptrdiff_t depth = 0;
-  bool in_string = false;
-  for (std::size_t i = 0; i < text.size() && depth <= kJsonDepthMax; ++i) {
-    const char c = text[i];
-    if (c == '\\') ++i;
-    if (c == '"') in_string = !in_string;
-    if (in_string) continue;
-    if (c == '[' || c == '{') ++depth;
-    if (c == ']' || c == '}') --depth;
-  }
-  return depth > kJsonDepthMax;
+  return std::ssize(text) / 2 > kJsonDepthMax && !CheckNesting(text, kJsonDepthMax).ok();
 }
 
 }  // namespace
