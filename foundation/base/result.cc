@@ -46,7 +46,7 @@ Error Annotate(Error error, std::string_view context) {
   std::string message(context);
   message += ": ";
   message += error.message;
-  return Error{error.code, std::move(message)};
+  return Error{error.code, std::move(message), error.reason};
 }
 
 void internal::ResultHasNoValue(const Error& error) {
