@@ -73,7 +73,8 @@ Error IncompleteSnapshot(const Manifest& manifest, const std::string& defect) {
   return {Code::kFailedPrecondition,
           "member " + (manifest.member.empty() ? manifest.member_id : manifest.member) +
               " sent an incomplete snapshot, so nothing was stored: " + defect +
-              "; take the backup from another member, and replace this one if it happens again"};
+              "; take the backup from another member. If only this one fails, replace it; if all "
+              "do, the cluster was restored from an incomplete snapshot: compact its history"};
 }
 
 // Reads through the member, which first catches up with the leader, and returns its revision then;

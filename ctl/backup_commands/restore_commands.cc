@@ -29,7 +29,8 @@ std::string HowVerified(const Source& source, const backup::restore::VerifyResul
            std::to_string(source.entry.manifest.revision) + " matches";
   } else if (verified.restored && !source.entry.plain) {
     how +=
-        ", HashKV not compared (the cluster was compacted during the backup, or runs an etcd older "
+        ", HashKV not compared (the cluster had compacted the revision of the backup, or runs an "
+        "etcd older "
         "than 3.6)";
   }
   return how;

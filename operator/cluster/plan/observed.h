@@ -114,7 +114,7 @@ struct ServerFacts {
   LogIndex log_index;
   bool learner = false;
   std::string version;          // comparable to spec.version; "": not known (yet)
-  std::string storage_version;  // of etcd's own server: that can open its data; "": not known
+  std::string storage_version;  // the oldest etcd that can open its data; "": not known
   bool serves_both = false;  // it can accept TLS and plaintext on one port; told with the version
   bool read_only = false;    // it refuses every change of clients; told with the version
   std::vector<std::string> alarms;
