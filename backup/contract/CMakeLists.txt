@@ -1,4 +1,4 @@
 quorate_library(backup_contract
-  SOURCES contract.cc
+  SOURCES contract.cc resolution.cc
   USES base
   LINKS vendor::json)

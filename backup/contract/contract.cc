@@ -11,14 +11,18 @@ namespace quorate::backup_contract {
 namespace {
 
 constexpr std::size_t kTimelineIdBytesMax = 63;
-constexpr const char* kBranchRevision = "branchRevision";
+constexpr std::array<std::pair<const char*, std::int64_t Timeline::*>, 2> kRevisionFields = {{
+    {"branchRevision", &Timeline::branch_revision},
+    {"startRevision", &Timeline::start_revision},
+}};
 
-constexpr std::array<std::pair<const char*, std::string Timeline::*>, 5> kTextFields = {{
+constexpr std::array<std::pair<const char*, std::string Timeline::*>, 6> kTextFields = {{
     {"id", &Timeline::id},
     {"parent", &Timeline::parent},
     {"cause", &Timeline::cause},
     {"start", &Timeline::start},
     {"source", &Timeline::source},
+    {"sourceTimeline", &Timeline::source_timeline},
 }};
 
 Error BadTimeline(const std::string& why) {
@@ -34,9 +38,11 @@ Result<Timeline> TimelineFromJson(const nlohmann::json& json) {
     if (!found->is_string()) return BadTimeline(std::string(name) + " is not a string");
     timeline.*member = found->get<std::string>();
   }
-  if (const auto found = json.find(kBranchRevision); found != json.end()) {
-    if (!found->is_number_integer()) return BadTimeline("branchRevision is not an integer");
-    timeline.branch_revision = found->get<std::int64_t>();
+  for (const auto& [name, member] : kRevisionFields) {
+    const auto found = json.find(name);
+    if (found == json.end()) continue;
+    if (!found->is_number_integer()) return BadTimeline(std::string(name) + " is not an integer");
+    timeline.*member = found->get<std::int64_t>();
   }
   if (!IsTimelineId(timeline.id)) return BadTimeline("id must be 1 to 63 of a-z, 0-9 and \"-\"");
   if (timeline.start.empty()) return BadTimeline("start is missing");
@@ -50,7 +56,9 @@ std::string FormatTimeline(const Timeline& timeline) {
   for (const auto& [name, member] : kTextFields) {
     if (!(timeline.*member).empty()) json[name] = timeline.*member;
   }
-  if (timeline.branch_revision != 0) json[kBranchRevision] = timeline.branch_revision;
+  for (const auto& [name, member] : kRevisionFields) {
+    if (timeline.*member != 0) json[name] = timeline.*member;
+  }
   return DumpJson(json);
 }
 

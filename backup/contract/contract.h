@@ -27,6 +27,8 @@ struct Timeline {
   std::string start{};
   std::int64_t branch_revision = 0;  // the last revision that it inherited; 0: unknown
   std::string source{};              // location of the restored backup; empty: none
+  std::string source_timeline{};     // the timeline of branch_revision; empty: unknown
+  std::int64_t start_revision = 0;   // its revision before its first write; 0: unknown
 
   bool operator==(const Timeline&) const = default;
 };

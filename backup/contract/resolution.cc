@@ -1,0 +1,37 @@
+#include "backup/contract/resolution.h"
+
+#include <nlohmann/json.hpp>
+
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
+
+namespace quorate::backup_contract {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RestorePoint, location, timeline, revision, time, abandoned)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Obstacle, reason, message)
+
+std::string FormatResolution(const Resolution& resolution) {
+  constexpr std::size_t kObstacleBytesMax = 1000;
+  nlohmann::json json = {{kOkField, true},
+                         {"points", resolution.points},
+                         {"newestRevision", resolution.newest_revision}};
+  if (const auto& obstacle = resolution.obstacle) {
+    json["obstacle"] = Obstacle{obstacle->reason, obstacle->message.substr(0, kObstacleBytesMax)};
+  }
+  return DumpJson(json) + "\n";
+}
+
+Result<Resolution> ParseResolution(std::string_view report) {
+  const nlohmann::json json = ParseJson(report);
+  try {
+    Resolution resolution;
+    json.at("points").get_to(resolution.points);
+    json.at("newestRevision").get_to(resolution.newest_revision);
+    if (json.contains("obstacle")) resolution.obstacle = json.at("obstacle").get<Obstacle>();
+    return resolution;
+  } catch (const nlohmann::json::exception& problem) {
+    return Error{Code::kInvalidArgument, std::string("invalid report: ") + problem.what()};
+  }
+}
+
+}  // namespace quorate::backup_contract

@@ -1,0 +1,77 @@
+// Resolution: the resolver's answer to "what can this store restore?", and the names with which the
+// operator asks for it. All of them need quoratectl 0.4 or later.
+//
+//   quoratectl backup resolve FOLDER [--time=TIME | --revision=REVISION]
+//
+// Thread: constants and pure functions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "foundation/base/result.h"
+
+namespace quorate::backup_contract {
+
+inline constexpr const char* kResolveCommand = "resolve";
+// For `verify`, `restore` and `restore-keys`: the newest state, archive included.
+inline constexpr const char* kNewestFlag = "newest";
+// For `resolve`: the UIDs that the cluster has had, separated by commas. The folders of other
+// clusters with its name are ignored.
+inline constexpr const char* kClusterUidsVariable = "QUORATE_CLUSTER_UIDS";
+// For `restore`: "true" raises --bump-revision, so that the cluster starts a billion revisions
+// above every revision that the store knows of the source and of kTargetClusterVariable.
+inline constexpr const char* kStartAboveStoreVariable = "QUORATE_START_ABOVE_STORE";
+// For `save` and `archive`: a Kubernetes List with the cluster's manifests, which is stored beside
+// its backups.
+inline constexpr const char* kManifestsVariable = "QUORATE_MANIFESTS";
+
+// Report fields; their values are strings. Of `restore`: the last restored revision, exactly, and
+// the revision after the bump.
+inline constexpr const char* kBranchRevisionField = "branchRevision";
+inline constexpr const char* kStartRevisionField = "startRevision";
+// Of `verify`: the time up to which the restored state has every write, and how long the download
+// and the restore took.
+inline constexpr const char* kRestoredUntilField = "restoredUntil";
+inline constexpr const char* kRestoreSecondsField = "restoreSeconds";
+
+// A state that `backup restore LOCATION --revision=REVISION --timeline=TIMELINE` restores.
+struct RestorePoint {
+  std::string location{};  // of the base backup, which may be on an earlier timeline
+  std::string timeline{};
+  std::int64_t revision = 0;
+  std::string time{};      // RFC 3339; the state has every write up to this time
+  bool abandoned = false;  // it has writes that a later restore, undo or recovery discarded
+
+  bool operator==(const RestorePoint&) const = default;
+};
+
+// Why the first point is not the newest state that the store has a trace of.
+struct Obstacle {
+  std::string reason{};  // one of the failure reasons, such as KeyMissing or BackupDamaged
+  std::string message{};
+
+  bool operator==(const Obstacle&) const = default;
+};
+
+// A report must fit into the 4096 bytes of a pod's termination message.
+inline constexpr std::size_t kRestorePointsMax = 5;
+
+struct Resolution {
+  std::vector<RestorePoint> points{};  // the least loss first
+  // The newest revision of the live timeline that the store knows, restorable or not; 0: none.
+  std::int64_t newest_revision = 0;
+  std::optional<Obstacle> obstacle{};
+
+  bool operator==(const Resolution&) const = default;
+};
+
+// The report of `backup resolve`. Errors: kInvalidArgument.
+std::string FormatResolution(const Resolution& resolution);
+Result<Resolution> ParseResolution(std::string_view report);
+
+}  // namespace quorate::backup_contract
