@@ -9,23 +9,18 @@
 namespace quorate::op::backup_plan {
 namespace {
 
-using std::chrono::seconds;
+using api::BackupPhase;
 
-constexpr seconds kBlockedPause{30};
-
-seconds BackoffAfter(std::int32_t attempt) {
-  return std::min<seconds>(seconds(30) * (1 << std::clamp(attempt - 1, 0, 10)),
-                           std::chrono::hours(6));
-}
-
+constexpr std::chrono::seconds kBlockedPause{30};
 // A store can pass its check although a large backup does not fit, so even then some time passes
 // between two attempts.
 constexpr std::chrono::minutes kBackoffWithReadyStores{30};
 
-Time NextAttempt(const JobInput& input) {
-  const RetriedJob& job = input.job;
+Time NextAttempt(const RunInput& input, const RetryPolicy& policy, const Attempts& job) {
   if (!job.time) return input.now;
-  const Time again = *job.time + BackoffAfter(job.attempt);
+  const Time again =
+      *job.time + std::min(policy.first_pause * (1 << std::clamp(job.attempt - 1, 0, 10)),
+                           policy.longest_pause);
   if (!input.stores_ready_since || *input.stores_ready_since <= *job.time) return again;
   return std::min(again, std::max(*input.stores_ready_since, *job.time + kBackoffWithReadyStores));
 }
@@ -36,67 +31,48 @@ bool IsDamage(const std::string& reason) {
          reason == backup_contract::kReasonBackupNotFound;
 }
 
-JobDecision Conclude(const RunPod& pod, RetriedJob job, Time now) {
-  JobDecision decision;
-  decision.action = RunAction::kDeletePod;
-  decision.pod = pod.name;
-  job.time = pod.finished.value_or(now);
-  RunReport report = ReportOf(pod);
-  if (report.good) {
-    job.phase = JobPhase::kDone;
-    job.reason.clear();
-    job.message.clear();
-    decision.report = std::move(report);
-  } else {
-    const bool confirmed = IsDamage(report.reason) && IsDamage(job.reason);
-    job.phase = confirmed ? JobPhase::kFailed : JobPhase::kPending;
-    job.reason = std::move(report.reason);
-    job.message = std::move(report.message);
-    if (!confirmed) decision.look_again = *job.time + BackoffAfter(job.attempt);
-  }
-  decision.job = std::move(job);
-  return decision;
-}
-
-JobDecision Attempt(const JobInput& input, std::int32_t attempt) {
-  JobDecision decision;
-  decision.job = input.job;
+JobDecision<Attempts> Attempt(const RunInput& input, const std::string& name, Attempts job,
+                              std::int32_t attempt) {
   if (!input.blocked.empty()) {
-    decision.job.phase = JobPhase::kPending;
-    decision.job.message = input.blocked;
-    decision.look_again = input.now + kBlockedPause;
-    return decision;
+    job.phase = BackupPhase::kPending;
+    job.message = input.blocked;
+    return {RunAction::kNothing, "", std::move(job), input.now + kBlockedPause};
   }
-  decision.job.phase = JobPhase::kRunning;
-  decision.job.attempt = attempt;
-  decision.action = RunAction::kCreatePod;
-  decision.pod = JobPodName(input.name, attempt);
-  return decision;
+  job.phase = BackupPhase::kRunning;
+  job.attempt = attempt;
+  return {RunAction::kCreatePod, JobPodName(name, attempt), std::move(job), {}};
 }
 
 }  // namespace
 
-JobDecision DecideJob(const JobInput& input) {
-  const RetriedJob& job = input.job;
-  if (job.phase == JobPhase::kRunning) {
-    if (!input.pod) return Attempt(input, std::max(job.attempt, 1));  // it vanished
-    if (input.pod->ended()) return Conclude(*input.pod, job, input.now);
-    JobDecision wait;
-    wait.job = job;
-    wait.job.message = input.pod->problem;
-    return wait;
+bool IsConfirmedDamage(const Attempts& before, const std::string& reason) {
+  return IsDamage(reason) && IsDamage(before.reason);
+}
+
+JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy, Attempts job) {
+  const std::int32_t attempt = job.attempt;
+  if (job.phase == BackupPhase::kRunning) {
+    if (std::holds_alternative<JobAbsent>(input.pod)) {
+      return Attempt(input, policy.name, std::move(job), std::max(attempt, 1));
+    }
+    const auto report = ReportOf(input.pod);
+    if (!report) {
+      if (const auto* running = std::get_if<JobRunning>(&input.pod)) job.message = running->problem;
+      return {RunAction::kNothing, "", std::move(job), {}};
+    }
+    const BackupPhase phase = report->good                           ? BackupPhase::kCompleted
+                              : policy.is_final(job, report->reason) ? BackupPhase::kFailed
+                                                                     : BackupPhase::kPending;
+    job = {phase, attempt, report->finished.value_or(input.now), report->reason, report->message};
   }
-  JobDecision idle;
-  idle.job = job;
-  if (input.pod) {
-    idle.action = RunAction::kDeletePod;
-    idle.pod = input.pod->name;
-  }
-  if (job.phase != JobPhase::kPending) return idle;
-  const Time again = NextAttempt(input);
-  if (input.now >= again) return Attempt(input, job.attempt + 1);
-  idle.look_again = again;
-  return idle;
+  if (job.phase != BackupPhase::kPending) return {CleanUpAction(input), "", std::move(job), {}};
+  const Time again = NextAttempt(input, policy, job);
+  if (input.now < again) return {CleanUpAction(input), "", std::move(job), again};
+  return Attempt(input, policy.name, std::move(job), attempt + 1);
+}
+
+RunAction CleanUpAction(const RunInput& input) {
+  return std::holds_alternative<JobAbsent>(input.pod) ? RunAction::kNothing : RunAction::kDeletePod;
 }
 
 std::string JobPodName(const std::string& name, std::int32_t attempt) {

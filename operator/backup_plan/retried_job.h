@@ -1,55 +1,62 @@
-// RetriedJob: work on a completed backup that is retried until it has a result.
+// DecideJob: retries a job of an EtcdBackup: the backup itself, its copy, or its verification.
 //
-// There are two such jobs: the backup's verification (verification.h) and its copy to a second
-// store (copy.h). Each attempt has a pod, which is named after the job and the number of the
-// attempt, as in run.h.
-//
-// A job fails only if two attempts in a row find the backup damaged or missing, because a broken
-// connection or disk can look like damage once. Any other failure of a pod (no access, no disk
-// space, a timeout) says nothing about the backup. Another attempt then follows, after a backoff
-// that grows from 30 seconds to six hours. A long backoff is cut short when an unreachable store
-// becomes Ready again.
+// Each attempt has a pod that is named after the job and the number of the attempt, so a repeated
+// creation makes no second pod. The pause between attempts doubles. A long pause is cut short when
+// an unreachable store becomes Ready again.
 //
 // Thread: pure.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
-#include "operator/backup_plan/run.h"
+#include "operator/api/backup_kinds.h"
+#include "operator/backup_plan/job.h"
 
 namespace quorate::op::backup_plan {
 
-enum class JobPhase { kPending, kRunning, kDone, kFailed };
+// The progress of any job has the fields of a copy's status.
+using Attempts = api::CopyStatus;
 
-struct RetriedJob {
-  JobPhase phase = JobPhase::kPending;
-  std::int32_t attempt = 0;  // 1: the first
-  std::optional<Time> time;  // when the last attempt ended
-  std::string reason;        // CamelCase
-  std::string message;
-};
-
-struct JobInput {
-  std::string name;  // "<backup>-verify"; the names of the pods add a number
-  RetriedJob job;
-  std::optional<RunPod> pod;  // of job.attempt
-  std::string blocked;        // why no pod can start now; empty if one can
+struct RunInput {
+  api::EtcdBackup backup;
+  JobState pod;         // of the last attempt
+  std::string blocked;  // why no pod can start now; empty if one can
   Time now;
   std::optional<Time> stores_ready_since{};  // nullopt: unknown, or not all are Ready
 };
 
+enum class RunAction : std::uint8_t { kNothing, kCreatePod, kDeletePod };
+
+template <typename JobStatus>
 struct JobDecision {
-  // As in RunDecision: a pod is created before the status is written, and deleted after it.
+  // A pod is created before `status` is written, so that the status never names a pod that was
+  // refused. The last attempt's pod is deleted after `status` is written.
   RunAction action = RunAction::kNothing;
-  std::string pod;
-  RetriedJob job;
+  std::string pod;  // the one to create
+  JobStatus status;
   std::optional<Time> look_again;
-  RunReport report;  // of the pod that has just succeeded
 };
 
-JobDecision DecideJob(const JobInput& input);
+// Whether two attempts in a row have found the backup damaged or missing. A broken connection or
+// disk can look like damage once, and other failures say nothing about the backup.
+bool IsConfirmedDamage(const Attempts& before, const std::string& reason);
+
+struct RetryPolicy {
+  std::string name;  // the names of the pods add a number
+  std::chrono::seconds first_pause{30};
+  std::chrono::seconds longest_pause = std::chrono::hours(6);
+  std::function<bool(const Attempts& before, const std::string& reason)> is_final =
+      IsConfirmedDamage;
+};
+
+JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy, Attempts job);
+
+// kDeletePod if the last attempt still has a pod.
+RunAction CleanUpAction(const RunInput& input);
 
 // The name of an attempt's pod; "" for attempt 0.
 std::string JobPodName(const std::string& name, std::int32_t attempt);

@@ -29,29 +29,26 @@ bool Satisfies(const std::optional<VerificationStatus>& status, VerifyMode reque
   return HasResult(*status) && status->mode >= requested;
 }
 
-// Both enums have the same order.
-RetriedJob JobOf(const VerificationStatus& status) {
-  return {static_cast<JobPhase>(status.phase), status.attempt, status.time, status.reason,
-          status.message};
+VerificationPhase VerificationPhaseOf(api::BackupPhase phase) {
+  if (phase == api::BackupPhase::kCompleted) return VerificationPhase::kPassed;
+  if (phase == api::BackupPhase::kFailed) return VerificationPhase::kFailed;
+  return phase == api::BackupPhase::kRunning ? VerificationPhase::kRunning
+                                             : VerificationPhase::kPending;
 }
 
-VerificationStatus StatusOf(VerifyMode mode, const JobDecision& decided) {
-  const RetriedJob& job = decided.job;
-  VerificationStatus status{static_cast<VerificationPhase>(job.phase),
-                            mode,
-                            job.attempt,
-                            job.time,
-                            decided.report.hash,
-                            job.reason,
-                            job.message,
-                            decided.report.content_hash};
-  if (!decided.report.good) return status;
+VerificationStatus StatusOf(VerifyMode mode, const Attempts& job, const JobState& pod) {
+  VerificationStatus status{
+      VerificationPhaseOf(job.phase), mode, job.attempt, job.time, "", job.reason, job.message};
+  const auto report = ReportOf(pod);
+  if (status.phase != VerificationPhase::kPassed || !report) return status;
+  status.hash = report->hash;
+  status.content_hash = report->content_hash;
   if (mode == VerifyMode::kChecksum) {
     status.reason = "ChecksumsMatch";
     status.message = "the backup's checksums match";
   } else {
     status.reason = "Restored";
-    status.message = decided.report.verified == backup_contract::kVerifiedByHashKv
+    status.message = report->verified == backup_contract::kVerifiedByHashKv
                          ? "the test restore passed, and HashKV matches"
                          : "the test restore passed; HashKV was not compared, because the cluster "
                            "was compacted during the backup or runs an etcd older than 3.6";
@@ -61,26 +58,20 @@ VerificationStatus StatusOf(VerifyMode mode, const JobDecision& decided) {
 
 }  // namespace
 
-VerificationDecision DecideVerification(const VerificationInput& input) {
+VerificationDecision DecideVerification(const RunInput& input) {
   const VerifyMode requested = input.backup.spec.verify;
   const auto& before = input.backup.status.verification;
-  const bool satisfied = Satisfies(before, requested);
-  if (satisfied || requested == VerifyMode::kNone) {
-    VerificationDecision idle;
-    if (satisfied) idle.status = before;  // otherwise it was cancelled or has failed
-    if (input.pod) idle.action = RunAction::kDeletePod;
-    if (input.pod) idle.pod = input.pod->name;
-    return idle;
+  if (Satisfies(before, requested)) return {CleanUpAction(input), "", before, {}};
+  if (requested == VerifyMode::kNone) return {CleanUpAction(input), "", std::nullopt, {}};
+  // A new verification continues the numbering of attempts, so that no pod name is reused.
+  Attempts job{.attempt = before ? before->attempt : 0};
+  if (before && before->mode == requested) {
+    const bool runs = before->phase == VerificationPhase::kRunning;
+    job = {runs ? api::BackupPhase::kRunning : api::BackupPhase::kPending, before->attempt,
+           before->time, before->reason, before->message};
   }
-  RetriedJob job = before ? JobOf(*before) : RetriedJob{};
-  if (before && (before->mode != requested || HasResult(*before))) {
-    // A new verification. It continues the numbering of attempts, so that no pod name is reused.
-    job = RetriedJob{};
-    job.attempt = before->attempt;
-  }
-  JobDecision decided = DecideJob(
-      {NameOfVerification(input.backup), std::move(job), input.pod, input.blocked, input.now});
-  return {decided.action, decided.pod, StatusOf(requested, decided), decided.look_again};
+  const auto step = DecideJob(input, {NameOfVerification(input.backup)}, std::move(job));
+  return {step.action, step.pod, StatusOf(requested, step.status, input.pod), step.look_again};
 }
 
 bool IsVerificationFinished(const api::EtcdBackup& backup) {

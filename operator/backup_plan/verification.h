@@ -1,6 +1,6 @@
 // DecideVerification: decides the next step in verifying a completed backup (spec.verify).
 //
-// The verification is a RetriedJob (retried_job.h), so it is retried until it has a result.
+// The verification is retried until it has a result (retried_job.h).
 //
 // Thread: pure.
 #pragma once
@@ -18,22 +18,9 @@ namespace quorate::op::backup_plan {
 // The condition in which an EtcdBackup or an EtcdRestore reports its verification.
 inline constexpr std::string_view kVerified = "Verified";
 
-struct VerificationInput {
-  api::EtcdBackup backup;     // REQUIRES: it is completed
-  std::optional<RunPod> pod;  // the one that VerificationPodName() names
-  std::string blocked;        // why no pod can start now; empty if one can
-  Time now;
-};
-
-struct VerificationDecision {
-  // As in RunDecision: a pod is created before `status` is written, and deleted after it.
-  RunAction action = RunAction::kNothing;
-  std::string pod;
-  std::optional<api::VerificationStatus> status;
-  std::optional<Time> look_again;
-};
-
-VerificationDecision DecideVerification(const VerificationInput& input);
+using VerificationDecision = JobDecision<std::optional<api::VerificationStatus>>;
+// REQUIRES: the backup is completed.
+VerificationDecision DecideVerification(const RunInput& input);
 
 // Whether the backup is verified as spec.verify requests, was found damaged, or needs no
 // verification.

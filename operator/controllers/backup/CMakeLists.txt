@@ -1,7 +1,7 @@
 quorate_library(operator_controllers_backup
   SOURCES archive_reports.cc archive_controller.cc archive_pod.cc archive_summary.cc backup_index.cc
-    backup_controller.cc backup_copy.cc backup_pod.cc backup_removal.cc backup_summary.cc backup_verifier.cc
-    base_backup.cc base_backup_controller.cc needed_backups.cc owned_pods.cc schedule_controller.cc second_store.cc
+    backup_controller.cc backup_jobs.cc backup_removal.cc backup_summary.cc
+    base_backup.cc base_backup_controller.cc job_pod.cc job_runner.cc needed_backups.cc schedule_controller.cc
     store_check.cc store_controller.cc store_keys.cc store_listing.cc store_secrets.cc usable_store.cc
   USES base io backup_contract operator_api operator_kube operator_model operator_schedule operator_backup_plan
     operator_act operator_status operator_runtime operator_controllers

@@ -5,15 +5,12 @@
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
-#include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
-#include "operator/controllers/backup/backup_pod.h"
-#include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/store_secrets.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
@@ -38,14 +35,6 @@ constexpr std::chrono::seconds kArchiveAfterDeletion{2};
 // The minimum age at which a pod that has exited is re-created.
 constexpr std::chrono::seconds kArchiveRestartPause{10};
 
-// Why the pod failed; empty if it did not. Reaching its deadline of one day is not a failure.
-std::string ArchiveFailure(const Json& pod) {
-  const backup_plan::RunPod run = ReadRunPod(pod);
-  const bool failed = run.phase == backup_plan::RunPodPhase::kFailed;
-  if (!failed || kube::Text(pod, "/status/reason") == "DeadlineExceeded") return "";
-  return backup_plan::ReportOf(run).message;
-}
-
 // The time up to which the archive is complete, according to the pod's report.
 std::string EndIn(const std::string& report) {
   const Json json = ParseJson(report);
@@ -67,8 +56,7 @@ ArchiveController::ArchiveController(kube::Client& live, kube::Reader& cached, i
       cached_(cached),
       clock_(clock),
       events_(events),
-      default_repository_(std::move(default_repository)),
-      default_ids_(default_ids),
+      runner_(live, cached, events, std::move(default_repository), default_ids),
       poll_(std::move(poll)) {}
 
 Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
@@ -82,7 +70,9 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
   if (!cluster.ok()) return Requeue{};  // ClusterController reports the error
   if (!cluster->spec.archive) {
     reports_.ForgetBlocker(ref);
-    return DeletePodOf(*cluster);
+    // Most clusters have no archive, and this runs on each of their changes.
+    return Delete(TRY(runner_.FindCached(cluster->meta, ArchivePodName(ref.name),
+                                         std::string(api::kLabelArchive) + "=" + ref.name)));
   }
   std::string blocker;
   const Requeue requeue = TRY(SyncPod(*cluster, blocker));
@@ -91,51 +81,36 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
 }
 
 Result<Requeue> ArchiveController::SyncPod(const api::EtcdCluster& cluster, std::string& blocker) {
-  const auto found = cached_.Get(resources::kPods,
-                                 {cluster.meta.namespace_name, ArchivePodName(cluster.meta.name)});
-  if (!found.ok() && !kube::IsNotFound(found.error())) return found.error();
-  if (found.ok() && IsOrphanedPod(*found)) return Delete(*found);
-  const std::optional<Json> wanted = TRY(WantedPod(cluster, found.ok(), blocker));
-  const bool ours = found.ok() && kube::ControllerUid(*found) == cluster.meta.uid;
-  if (wanted && found.ok() && !ours) {
-    blocker = "pod " + kube::Name(*found) +
-              " already exists and does not belong to this cluster; delete it";
-  }
+  const Job job = TRY(runner_.FindCached(cluster.meta, ArchivePodName(cluster.meta.name)));
+  const std::optional<Json> wanted = TRY(WantedPod(cluster, job.exists(), blocker));
   if (!blocker.empty()) {
     events_.Record(api::ToJson(cluster), EventType::kWarning, kArchiveBlocked, "Archive", blocker);
     return Requeue{kArchiveBlockedRetry};  // a running pod is left alone
   }
-  if (!wanted) return ours ? Delete(*found) : Requeue{};
-  if (!found.ok()) return Create(cluster, *wanted, blocker);
-  if (kube::IsDeleting(*found)) return Requeue{kArchiveAfterDeletion};
-  if (ReadRunPod(*found).ended()) {
-    const auto created = kube::ParseTime(kube::Text(*found, "/metadata/creationTimestamp"));
+  if (!wanted) return Delete(job);
+  if (!job.exists()) return Create(cluster, *wanted, blocker);
+  if (job.As<JobBlocked>() != nullptr) return Requeue{kArchiveAfterDeletion};
+  const auto* running = job.As<JobRunning>();
+  if (running == nullptr) {
+    const auto created = kube::ParseTime(kube::Text(job.pod, "/metadata/creationTimestamp"));
     const auto age = created ? clock_.WallNow() - *created : kArchiveRestartPause;
     if (age < kArchiveRestartPause) {
       return Requeue{std::chrono::ceil<std::chrono::milliseconds>(kArchiveRestartPause - age)};
     }
-    if (const std::string why = ArchiveFailure(*found); !why.empty()) {
+    // Reaching its deadline of one day is not a failure.
+    const auto* failed = job.As<JobFailed>();
+    if (failed != nullptr && kube::Text(job.pod, "/status/reason") != "DeadlineExceeded") {
       events_.Record(api::ToJson(cluster), EventType::kWarning, "ArchiveFailed", "Archive",
-                     "the archive pod failed and will be re-created: " + why);
+                     "the archive pod failed and will be re-created: " + failed->message);
     }
-    return Delete(*found);
+    return Delete(job);
   }
   // Without members the pod would not be re-created; see WantedPod().
   const bool replaceable = cluster.status.plan.operation != api::Operation::kBootstrap;
-  if (replaceable && ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
+  if (replaceable && ArchiveSettingsOf(job.pod) != ArchiveSettingsOf(*wanted)) return Delete(job);
+  if (!running->started) return Requeue{kArchiveFirstPoll};
   const bool available = status::IsTrue(cluster.status.conditions, "Available");
-  return Poll(*found, available ? kArchivePollInterval : kArchiveOutagePoll);
-}
-
-// Most clusters have no archive, and this runs on each of their changes. A list is served from the
-// cache alone, whereas a Get of an uncached pod makes a request.
-Result<Requeue> ArchiveController::DeletePodOf(const api::EtcdCluster& cluster) {
-  const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
-                                     std::string(api::kLabelArchive) + "=" + cluster.meta.name));
-  for (const kube::ObjectPtr& pod : pods) {
-    if (kube::ControllerUid(*pod) == cluster.meta.uid || IsOrphanedPod(*pod)) return Delete(*pod);
-  }
-  return Requeue{};
+  return Poll(job.pod, available ? kArchivePollInterval : kArchiveOutagePoll);
 }
 
 Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster& cluster,
@@ -163,9 +138,9 @@ Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster&
   if (!exists) missing = TRY(FindSecretProblem(live_, store));
   if (!missing.empty()) return std::optional<Json>();
   const auto copy = TRY(FindSecondStore(cluster, store));
-  return std::optional<Json>(MakeArchivePod(cluster, store, copy ? &*copy : nullptr,
-                                            api::ToolsImageOf(cluster.spec, default_repository_),
-                                            PlacementOf(cluster, default_ids_)));
+  return std::optional<Json>(MakeArchivePod(
+      cluster, store, copy ? &*copy : nullptr,
+      runner_.MakeSpec(api::ToJson(cluster), ArchivePodName(cluster.meta.name), &cluster)));
 }
 
 Result<std::optional<api::EtcdBackupStore>> ArchiveController::FindSecondStore(
@@ -190,28 +165,25 @@ Result<std::optional<api::EtcdBackupStore>> ArchiveController::FindSecondStore(
 
 Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const Json& pod,
                                           std::string& blocker) {
-  const auto created = live_.Create(resources::kPods, pod);
-  if (created.ok()) return Requeue{kArchiveFirstPoll};
-  if (kube::IsAlreadyExists(created.error()))
-    return Requeue{kArchiveAfterDeletion};  // not in the cache yet
-  const kube::Reason reason = kube::ReasonOf(created.error());
-  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid)
-    return created.error();
-  blocker = "the API server rejected the archive pod: " + created.error().message;
-  events_.Record(api::ToJson(cluster), EventType::kWarning, "PodRefused", "Archive", blocker);
+  const Json owner = api::ToJson(cluster);
+  const Job job = TRY(runner_.StartPod(owner, pod));
+  const auto* blocked = job.As<JobBlocked>();
+  if (blocked == nullptr) return Requeue{kArchiveFirstPoll};
+  if (blocked->cause == JobBlocked::Cause::kTerminating) return Requeue{kArchiveAfterDeletion};
+  blocker = blocked->message;
+  if (blocked->cause == JobBlocked::Cause::kNameTaken)
+    events_.Record(owner, EventType::kWarning, kArchiveBlocked, "Archive", blocker);
   return Requeue{kArchiveBlockedRetry};
 }
 
-Result<Requeue> ArchiveController::Delete(const Json& pod) {
-  if (!kube::IsDeleting(pod)) TRY(DeletePod(live_, pod));
-  return Requeue{kArchiveAfterDeletion};
+Result<Requeue> ArchiveController::Delete(const Job& job) {
+  TRY(runner_.Delete(job));
+  return job.exists() ? Requeue{kArchiveAfterDeletion} : Requeue{};
 }
 
 Result<Requeue> ArchiveController::Poll(const Json& pod, std::chrono::seconds interval) {
   const std::string address = kube::Text(pod, "/status/podIP");
-  if (!poll_ || address.empty() || ReadRunPod(pod).phase != backup_plan::RunPodPhase::kRunning) {
-    return Requeue{kArchiveFirstPoll};
-  }
+  if (!poll_ || address.empty()) return Requeue{kArchiveFirstPoll};
   Json known = pod;
   reports_.ApplyNewest(known);
   const auto now = clock_.WallNow();

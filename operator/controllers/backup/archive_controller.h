@@ -17,6 +17,7 @@
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/controllers/backup/archive_reports.h"
+#include "operator/controllers/backup/job_runner.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
@@ -39,8 +40,6 @@ class ArchiveController : public runtime::Reconciler {
  private:
   // Sets `blocker` to why the desired pod cannot be created, if so. REQUIRES: spec.archive is set.
   Result<runtime::Requeue> SyncPod(const api::EtcdCluster& cluster, std::string& blocker);
-  // For a cluster without spec.archive.
-  Result<runtime::Requeue> DeletePodOf(const api::EtcdCluster& cluster);
   // The desired pod; nullopt if there should be none. If the pod `exists`, its Secrets are not read
   // again. `missing` is set to what the pod is waiting for.
   // REQUIRES: spec.archive is set.
@@ -52,7 +51,7 @@ class ArchiveController : public runtime::Reconciler {
                                                               const api::EtcdBackupStore& first);
   Result<runtime::Requeue> Create(const api::EtcdCluster& cluster, const kube::Json& pod,
                                   std::string& blocker);
-  Result<runtime::Requeue> Delete(const kube::Json& pod);
+  Result<runtime::Requeue> Delete(const Job& job);
   // Polls the pod if that is due, and returns the time until the next poll.
   Result<runtime::Requeue> Poll(const kube::Json& pod, std::chrono::seconds interval);
 
@@ -60,8 +59,7 @@ class ArchiveController : public runtime::Reconciler {
   kube::Reader& cached_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  const std::string default_repository_;
-  const api::UserIds default_ids_;
+  JobRunner runner_;
   const PollArchiver poll_;
   ArchiveReports reports_;
 };

@@ -15,7 +15,7 @@
 
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
-#include "operator/kube/object.h"
+#include "operator/controllers/backup/job_pod.h"
 
 namespace quorate::op::controllers::backup {
 
@@ -29,11 +29,9 @@ inline constexpr const char* kAnnotationArchiveCopy = "quorate.dev/archive-copy"
 
 std::string ArchivePodName(std::string_view cluster);  // "<cluster>-archive"
 
-// The EtcdCluster owns the pod. `copy` is the second store, or null if there is no usable one. For
-// `placement`, see PlacementOf().
+// `job` is from JobRunner::MakeSpec(). `copy` is the second store, or null if none is usable.
 // REQUIRES: cluster.spec.archive is set.
 kube::Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore& store,
-                          const api::EtcdBackupStore* copy, const std::string& image,
-                          const kube::Json& placement);
+                          const api::EtcdBackupStore* copy, JobSpec job);
 
 }  // namespace quorate::op::controllers::backup

@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "foundation/base/check.h"
 #include "foundation/io/clock.h"
-#include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/validate.h"
+#include "operator/backup_plan/verification.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
@@ -34,7 +35,6 @@ using runtime::Requeue;
 namespace resources = kube::resources;
 
 constexpr std::chrono::milliseconds kAtOnce{1};
-constexpr std::chrono::seconds kBlockedLook{30};
 constexpr std::chrono::hours kPodsGone{24};
 
 Requeue Until(std::optional<api::Time> due, api::Time now) {
@@ -48,11 +48,6 @@ void SetComplete(api::BackupStatus& status, std::int64_t generation, api::Time n
   conditions.Set("Complete", status.phase == BackupPhase::kCompleted,
                  status.reason.empty() ? "Unknown" : status.reason, status.message);
   status.conditions = conditions.Take();
-}
-
-// The earlier one of two times, if there is one.
-std::optional<api::Time> Earlier(std::optional<api::Time> a, std::optional<api::Time> b) {
-  return a && b ? std::min(a, b) : std::max(a, b);
 }
 
 // The version of Quorate that the member runs; empty: not known.
@@ -101,8 +96,6 @@ void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster
 struct BackupController::Sources {
   std::optional<api::EtcdCluster> cluster;
   std::optional<api::EtcdBackupStore> store;
-  std::string image;  // of the backup's pods, and where these may run
-  Json placement;
   std::string missing;  // sentence; empty: cluster and store exist and can be used
 };
 
@@ -113,12 +106,9 @@ BackupController::BackupController(kube::Client& live, kube::Reader& cached, io:
       cached_(cached),
       clock_(clock),
       events_(events),
-      default_repository_(std::move(default_repository)),
-      default_ids_(default_ids),
-      pods_(live, cached, events, default_repository_, default_ids),
-      removal_(live, clock, events, pods_),
-      verifier_(live, cached, events, pods_),
-      copy_(live, cached, events, pods_) {}
+      runner_(live, cached, events, std::move(default_repository), default_ids),
+      jobs_(live, cached, events, runner_),
+      removal_(live, clock, events, runner_, jobs_) {}
 
 Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
   if (TRY(IsAtRest(ref))) return Requeue{};
@@ -130,7 +120,7 @@ Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
     return Requeue{kAtOnce};
   }
   if (backup->meta.deleted) return removal_.Finalize(*std::move(backup));
-  return Run(*std::move(backup));
+  return Run(*backup);
 }
 
 Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
@@ -150,7 +140,7 @@ Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
          backup_plan::IsCopyFinished(*backup);
 }
 
-Result<Requeue> BackupController::Run(api::EtcdBackup backup) {
+Result<Requeue> BackupController::Run(const api::EtcdBackup& backup) {
   backup_plan::RunInput input;
   input.now = Now();
   const auto violations = api::Validate(backup);
@@ -165,50 +155,36 @@ Result<Requeue> BackupController::Run(api::EtcdBackup backup) {
   } else if (!backup.status.location.empty() && !BackupRemoval::HasFinalizer(backup) &&
              backup.spec.deletion_policy == api::Reclaim::kDelete) {
     sources = TRY(FindSources(backup));
-    TRY(removal_.AddFinalizer(backup, sources.image, sources.placement, sources.store));
-  }
-  std::optional<Json> pod;
-  // A finished backup keeps the name of its pod, which is nearly always gone.
-  const std::string& pod_name = backup.status.pod_name;
-  const bool may_have_pod = over ? TRY(pods_.MayExist(backup, pod_name)) : !pod_name.empty();
-  if (may_have_pod) {
-    pod = TRY(pods_.Find(backup, pod_name));
-    if (pod) input.pod = ReadRunPod(*pod);
+    TRY(removal_.AddFinalizer(backup, sources.store));
   }
   input.backup = backup;
-  backup_plan::RunDecision decision = backup_plan::DecideRun(input);
-  if (decision.action == backup_plan::RunAction::kCreatePod) {
-    TRY(removal_.AddFinalizer(backup, sources.image, sources.placement, sources.store));
-    input.blocked = TRY(CreatePod(backup, sources, decision.pod));
-    if (!input.blocked.empty()) decision = backup_plan::DecideRun(input);
-    decision.status.cluster_uid = sources.cluster->meta.uid;
-    decision.status.timeline = model::CurrentTimelineId(*sources.cluster);
+  bool started = false;
+  const auto start = [&](const std::string& name) {
+    started = true;
+    return StartSave(backup, sources, name);
+  };
+  PendingWork work;
+  Job last = TRY(jobs_.Find(backup, backup.status.pod_name, over));
+  api::BackupStatus status =
+      TRY(BackupJobs::Advance(input, std::move(last), backup_plan::DecideRun, start, work));
+  if (started && sources.cluster) {
+    status.cluster_uid = sources.cluster->meta.uid;
+    status.timeline = model::CurrentTimelineId(*sources.cluster);
   }
-  if (!over && decision.status.phase == BackupPhase::kCompleted && sources.cluster) {
-    decision.status.quorate_version = VersionOf(*sources.cluster, decision.status.member);
+  if (!over && status.phase == BackupPhase::kCompleted && sources.cluster) {
+    status.quorate_version = VersionOf(*sources.cluster, status.member);
   }
-  SetComplete(decision.status, backup.meta.generation, input.now);
-  PendingWork proof;
-  PendingWork copy;
+  SetComplete(status, backup.meta.generation, input.now);
   if (backup.status.phase == BackupPhase::kCompleted && violations.empty()) {
-    proof = TRY(verifier_.Advance(backup, decision.status, input.now));
-    copy = TRY(copy_.Advance(backup, decision.status, input.now));
+    TRY(jobs_.Verify(backup, input.now, status, work));
+    TRY(jobs_.Copy(backup, input.now, status, work));
   }
-  TRY(WriteStatus(backup, decision.status));
-  if (!over && !decision.status.earlier_cluster_backup.empty() && sources.cluster) {
-    WarnOfEarlierCluster(events_, *sources.cluster, backup, decision.status);
+  TRY(WriteStatus(backup, status));
+  if (!over && !status.earlier_cluster_backup.empty() && sources.cluster) {
+    WarnOfEarlierCluster(events_, *sources.cluster, backup, status);
   }
-  if (decision.action == backup_plan::RunAction::kCreatePod && pod &&
-      kube::Name(*pod) != decision.pod) {
-    TRY(pods_.Delete(*pod));  // of the previous attempt
-  }
-  if (decision.action == backup_plan::RunAction::kDeletePod && pod && !kube::IsDeleting(*pod)) {
-    TRY(pods_.Delete(*pod));
-  }
-  if (proof.finished_pod) TRY(pods_.Delete(*proof.finished_pod));
-  if (copy.finished_pod) TRY(pods_.Delete(*copy.finished_pod));
-  if (!input.blocked.empty() && !over) return Requeue{kBlockedLook};
-  return Until(Earlier(decision.look_again, Earlier(proof.look_again, copy.look_again)), input.now);
+  for (const Job& job : work.finished) TRY(runner_.Delete(job));
+  return Until(work.look_again, input.now);
 }
 
 Result<BackupController::Sources> BackupController::FindSources(const api::EtcdBackup& backup) {
@@ -219,8 +195,6 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   if (!cluster.ok() && !kube::IsNotFound(cluster.error())) return cluster.error();
   if (cluster.ok()) {
     sources.cluster = TRY(ReadCluster(cached_, *cluster));
-    sources.image = api::ToolsImageOf(sources.cluster->spec, default_repository_);
-    sources.placement = PlacementOf(*sources.cluster, default_ids_);
     sources.missing = TroubleOf(*sources.cluster);
   } else {
     sources.missing = "EtcdCluster " + name + " does not exist; create it";
@@ -232,14 +206,12 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   return sources;
 }
 
-Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
-                                                const Sources& sources, const std::string& name) {
+Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sources& sources,
+                                        const std::string& name) {
+  CHECK(sources.cluster && sources.store);
   const api::EtcdCluster& cluster = *sources.cluster;
-  BackupPodRequest request;
-  request.name = name;
-  request.image = sources.image;
-  request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
-  request.placement = sources.placement;
+  TRY(removal_.AddFinalizer(backup, sources.store));
+  JobSpec request = TRY(jobs_.MakeSpec(backup, name));
   std::string endpoints;
   for (const std::string& url : cluster.status.endpoints.members) {
     endpoints += (endpoints.empty() ? "" : ",") + url;
@@ -257,14 +229,10 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
         contract::Argument(contract::kRecoveredAtFlag, api::FormatTime(*recovered)));
   }
   request.connects_to = cluster;
-  Json pod = MakeBackupPod(backup, *sources.store, request);
-  AddTimelines(cluster, pod["spec"]["containers"][0]);
-  const auto returns_to = backup.meta.annotations.find(kAnnotationReturnsTo);
-  if (returns_to != backup.meta.annotations.end()) {
-    pod["spec"]["containers"][0]["env"].push_back(
-        {{"name", contract::kReturnsToVariable}, {"value", returns_to->second}});
-  }
-  return pods_.Create(backup, pod);
+  AddTimelines(cluster, request);
+  const std::string returns_to = kube::Annotation(request.owner, kAnnotationReturnsTo);
+  if (!returns_to.empty()) request.environment[contract::kReturnsToVariable] = returns_to;
+  return runner_.StartPod(request.owner, MakeJobPod(request, *sources.store));
 }
 
 Status BackupController::WriteStatus(const api::EtcdBackup& backup,
@@ -283,8 +251,7 @@ Status BackupController::WriteStatus(const api::EtcdBackup& backup,
 // Records events for the changes that a person may want to know.
 void BackupController::Announce(const api::EtcdBackup& backup, const api::BackupStatus& status) {
   const api::BackupStatus& before = backup.status;
-  verifier_.Announce(backup, status);
-  copy_.Announce(backup, status);
+  jobs_.Announce(backup, status);
   const Json object = api::ToJson(backup);
   const auto tell = [&](EventType type, const char* reason, const std::string& note) {
     events_.Record(object, type, reason, "Backup", note);

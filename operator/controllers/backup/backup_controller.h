@@ -2,8 +2,8 @@
 // time.
 //
 // backup_plan::DecideRun decides what to do, and this class does it: first the pod, whose name is
-// made from the backup's name and the attempt, then the status. BackupVerifier proves a completed
-// backup, BackupCopy brings it to a second store, and BackupRemoval deletes what is stored.
+// made from the backup's name and the attempt, then the status. BackupJobs verifies and copies a
+// completed backup, and BackupRemoval deletes what is stored.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -14,10 +14,8 @@
 
 #include "operator/api/backup_kinds.h"
 #include "operator/backup_plan/run.h"
-#include "operator/controllers/backup/backup_copy.h"
+#include "operator/controllers/backup/backup_jobs.h"
 #include "operator/controllers/backup/backup_removal.h"
-#include "operator/controllers/backup/backup_verifier.h"
-#include "operator/controllers/backup/owned_pods.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
@@ -38,11 +36,10 @@ class BackupController : public runtime::Reconciler {
   // Whether the cache says that nothing is left to be done for it. Such backups are nearly all
   // there are, and cost no request.
   Result<bool> IsAtRest(const kube::ObjectRef& ref);
-  Result<runtime::Requeue> Run(api::EtcdBackup backup);
+  Result<runtime::Requeue> Run(const api::EtcdBackup& backup);
   Result<Sources> FindSources(const api::EtcdBackup& backup);
-  // Empty: the pod exists. Otherwise a sentence that says who refused it, and why.
-  Result<std::string> CreatePod(const api::EtcdBackup& backup, const Sources& sources,
-                                const std::string& name);
+  Result<Job> StartSave(const api::EtcdBackup& backup, const Sources& sources,
+                        const std::string& name);
   Status WriteStatus(const api::EtcdBackup& backup, const api::BackupStatus& status);
   void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
   api::Time Now() const;
@@ -51,12 +48,9 @@ class BackupController : public runtime::Reconciler {
   kube::Reader& cached_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  const std::string default_repository_;
-  const api::UserIds default_ids_;  // for clusters that set none
-  OwnedPods pods_;
+  JobRunner runner_;
+  BackupJobs jobs_;
   BackupRemoval removal_;
-  BackupVerifier verifier_;
-  BackupCopy copy_;
 };
 
 }  // namespace quorate::op::controllers::backup

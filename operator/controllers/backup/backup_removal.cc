@@ -8,7 +8,7 @@
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
-#include "operator/backup_plan/copy.h"
+#include "operator/backup_plan/run.h"
 #include "operator/cluster/act/store_access.h"
 #include "operator/kube/find_object.h"
 
@@ -48,28 +48,27 @@ std::vector<BackupRemoval::Target> BackupRemoval::TargetsOf(const api::EtcdBacku
 }
 
 BackupRemoval::BackupRemoval(kube::Client& live, io::Clock& clock, runtime::EventRecorder& events,
-                             OwnedPods& pods)
-    : live_(live), clock_(clock), events_(events), pods_(pods) {}
+                             JobRunner& runner, BackupJobs& jobs)
+    : live_(live), clock_(clock), events_(events), runner_(runner), jobs_(jobs) {}
 
 bool BackupRemoval::HasFinalizer(const api::EtcdBackup& backup) {
   const auto& all = backup.meta.finalizers;
   return std::ranges::find(all, api::kBackupFinalizer) != all.end();
 }
 
-Status BackupRemoval::AddFinalizer(const api::EtcdBackup& backup, const std::string& image,
-                                   const Json& placement,
+Status BackupRemoval::AddFinalizer(const api::EtcdBackup& backup,
                                    const std::optional<api::EtcdBackupStore>& store) {
   if (backup.spec.deletion_policy != api::Reclaim::kDelete || HasFinalizer(backup)) return {};
   Json patch;
   patch["metadata"]["resourceVersion"] = backup.meta.resource_version;
   patch["metadata"]["finalizers"] = backup.meta.finalizers;
   patch["metadata"]["finalizers"].push_back(std::string(api::kBackupFinalizer));
-  Json& annotations = patch["metadata"]["annotations"];
-  if (!image.empty()) annotations[kAnnotationImage] = image;
-  if (placement.is_object()) {
-    Json lasting = placement;
-    lasting.erase("priorityClassName");  // it may be gone by then
-    annotations[kAnnotationPlacement] = DumpJson(lasting);
+  Json& annotations = patch["metadata"]["annotations"] = Json::object();
+  if (!TRY(IsClusterGone(backup))) {
+    JobSpec spec = TRY(jobs_.MakeSpec(backup, ""));
+    spec.placement.erase("priorityClassName");  // it may be gone by then
+    annotations[kAnnotationImage] = spec.image;
+    annotations[kAnnotationPlacement] = DumpJson(spec.placement);
   }
   if (store) annotations[kAnnotationStore] = act::AddressOf(store->spec);
   TRY(live_.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},
@@ -81,8 +80,10 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
   if (!HasFinalizer(backup)) return Requeue{};
   if (backup.status.location.empty() && !backup.status.pod_name.empty()) {
     // The run may have succeeded, although nobody has read its report yet.
-    const auto run = TRY(pods_.Find(backup, backup.status.pod_name));
-    if (run) backup.status.location = backup_plan::ParseReport(ReadRunPod(*run).report).location;
+    const Job run = TRY(runner_.Find(backup.meta, backup.status.pod_name));
+    // The garbage collector may be deleting the pod already.
+    const auto report = backup_plan::ReportOf(ReadJob(run.pod));
+    if (report) backup.status.location = report->location;
   }
   const bool wanted = backup.spec.deletion_policy == api::Reclaim::kDelete;
   if (!wanted || backup.status.location.empty()) {
@@ -99,7 +100,7 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
   }
   if (TRY(IsCopying(backup))) return Requeue{kCopyDeletionWait};
   const std::vector<Target> targets = TargetsOf(backup);
-  const bool begun = TRY(pods_.Find(backup, targets.front().pod)).has_value();
+  const bool begun = TRY(runner_.Find(backup.meta, targets.front().pod)).exists();
   if (!begun && TRY(IsCrdBeingDeleted(backup))) {
     const auto address = backup.meta.annotations.find(kAnnotationStore);
     RecordLeftBehind(backup,
@@ -135,11 +136,9 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
 // removal.
 Result<bool> BackupRemoval::IsCopying(const api::EtcdBackup& backup) {
   if (backup_plan::IsCopyFinished(backup)) return false;
-  const std::string name = backup_plan::CopyPodName(backup);
-  const auto pod = name.empty() ? std::nullopt : TRY(pods_.Find(backup, name));
-  if (!pod) return false;
-  if (!kube::IsDeleting(*pod)) TRY(pods_.Delete(*pod));
-  return true;
+  const Job copy = TRY(runner_.Find(backup.meta, backup_plan::CopyPodName(backup)));
+  TRY(runner_.Delete(copy));
+  return copy.exists();
 }
 
 // Two runs of quoratectl 0.1.0 that began in the same second share a folder. It must stay as long
@@ -159,20 +158,17 @@ Result<std::string> BackupRemoval::FindDuplicate(const api::EtcdBackup& backup) 
 
 Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& backup,
                                                          const Target& target) {
-  const auto pod = TRY(pods_.Find(backup, target.pod));
-  if (!pod) return Start(backup, target);
-  const backup_plan::RunPod run = ReadRunPod(*pod);
-  if (run.phase == backup_plan::RunPodPhase::kSucceeded) return Outcome{};
-  if (!run.ended()) return Outcome{kRemovalDeadline, "", ""};
-  const backup_plan::RunReport report = backup_plan::ParseReport(run.report);
-  const std::string why = !report.message.empty() ? report.message
-                          : !run.problem.empty()  ? run.problem
-                                                  : "the pod failed";
-  RecordNotRemoved(backup, why);
+  const Job job = TRY(runner_.Find(backup.meta, target.pod));
+  if (!job.exists()) return Start(backup, target);
+  const JobState state = ReadJob(job.pod);  // also of a pod that the garbage collector is deleting
+  if (std::holds_alternative<JobSucceeded>(state)) return Outcome{};
+  const auto* failed = std::get_if<JobFailed>(&state);
+  if (failed == nullptr) return Outcome{kRemovalDeadline, "", ""};
+  RecordNotRemoved(backup, failed->message);
   const api::Time now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-  const api::Time again = run.finished.value_or(now) + kRemovalRetry;
+  const api::Time again = failed->finished.value_or(now) + kRemovalRetry;
   if (now < again) return Outcome{again - now, "", ""};
-  TRY(pods_.Delete(*pod));
+  TRY(runner_.Delete(job));
   return Outcome{std::chrono::seconds(1), "", ""};
 }
 
@@ -220,28 +216,19 @@ Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backu
   }
   if (!object.ok()) return object.error();
   const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
-  BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
-  request.name = target.pod;
-  request.command = {backup_contract::kDeleteCommand, backup.status.location};
-  request.deadline = kRemovalDeadline;
-  Json pod = MakeBackupPod(backup, store, request);
-  if (TRY(IsClusterGone(backup))) {  // the archive is deleted with the last backup
-    pod["spec"]["containers"][0]["env"].push_back(
-        {{"name", backup_contract::kClusterGoneVariable}, {"value", "true"}});
-  }
-  const auto created = live_.Create(resources::kPods, pod);
-  if (created.ok()) return Outcome{kRemovalDeadline, "", ""};
-  if (kube::IsAlreadyExists(created.error())) {
-    const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
-    if (existing && IsOrphanedPod(*existing)) TRY(pods_.Delete(*existing));
-    return Outcome{kRejectedRetry, "", ""};
-  }
-  if (kube::ReasonOf(created.error()) == kube::Reason::kNamespaceTerminating) {
+  JobSpec spec = TRY(jobs_.MakeSpec(backup, target.pod));
+  spec.command = {backup_contract::kDeleteCommand, backup.status.location};
+  spec.deadline = kRemovalDeadline;
+  // The archive is deleted with the last backup.
+  if (TRY(IsClusterGone(backup))) spec.environment[backup_contract::kClusterGoneVariable] = "true";
+  const Job job = TRY(runner_.StartPod(spec.owner, MakeJobPod(spec, store)));
+  const auto* blocked = job.As<JobBlocked>();
+  if (blocked == nullptr) return Outcome{kRemovalDeadline, "", ""};
+  if (blocked->cause == JobBlocked::Cause::kNamespaceDeleted) {
     return Outcome{std::nullopt, act::AddressOf(store.spec),
                    "its namespace is being deleted, so no pod can run there"};
   }
-  if (!IsPodRefusal(created.error())) return created.error();
-  RecordNotRemoved(backup, created.error().message);
+  if (blocked->cause != JobBlocked::Cause::kTerminating) RecordNotRemoved(backup, blocked->message);
   return Outcome{kRejectedRetry, "", ""};
 }
 

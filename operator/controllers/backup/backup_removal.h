@@ -18,7 +18,7 @@
 #include "operator/api/backup_kinds.h"
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
-#include "operator/controllers/backup/owned_pods.h"
+#include "operator/controllers/backup/backup_jobs.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
@@ -28,14 +28,12 @@ namespace quorate::op::controllers::backup {
 class BackupRemoval {
  public:
   BackupRemoval(kube::Client& live, io::Clock& clock, runtime::EventRecorder& events,
-                OwnedPods& pods);
+                JobRunner& runner, BackupJobs& jobs);
 
   static bool HasFinalizer(const api::EtcdBackup& backup);
-  // Adds the finalizer, and the annotations that the removal needs when `cluster` and `store` may
-  // be gone; `image` and `placement` are those of the backup's own pod. Does nothing with another
-  // deletionPolicy.
-  Status AddFinalizer(const api::EtcdBackup& backup, const std::string& image,
-                      const kube::Json& placement,
+  // Adds the finalizer, and the annotations that the removal needs when the cluster and the store
+  // may be gone. Does nothing with another deletionPolicy.
+  Status AddFinalizer(const api::EtcdBackup& backup,
                       const std::optional<api::EtcdBackupStore>& store);
   // Deletes the stored backup and its copy, and then removes the finalizer. If nothing was stored,
   // it removes the finalizer at once. REQUIRES: the EtcdBackup is being deleted.
@@ -70,7 +68,8 @@ class BackupRemoval {
   kube::Client& live_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  OwnedPods& pods_;
+  JobRunner& runner_;
+  BackupJobs& jobs_;
 };
 
 }  // namespace quorate::op::controllers::backup

@@ -5,11 +5,8 @@
 
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
-#include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/truncated_name.h"
-#include "operator/backup_plan/run.h"
-#include "operator/controllers/backup/backup_pod.h"
 
 namespace quorate::op::controllers::backup {
 
@@ -54,7 +51,7 @@ StoreFindings ReadSuccess(const Json& report) {
   return findings;
 }
 
-StoreFindings ReadFailure(const backup_plan::RunReport& report) {
+StoreFindings ReadFailure(const JobFailed& report) {
   StoreFindings findings;
   findings.reachable = {ConditionStatus::kTrue, "Checked", "the store is reachable"};
   findings.writable = {ConditionStatus::kFalse, report.reason, report.message};
@@ -74,26 +71,12 @@ std::string CheckPodName(const api::EtcdBackupStore& store) {
   return api::TruncatedName(store.meta.name + "-check", api::kObjectNameBytesMax);
 }
 
-Json MakeStorePod(const api::EtcdBackupStore& store, const BackupPodRequest& request) {
-  api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
-  run.meta = store.meta;
-  Json pod = MakeBackupPod(run, store, request);
-  Json& meta = pod["metadata"];
-  meta["labels"].erase(std::string(api::kLabelBackup));
-  meta["ownerReferences"] =
-      Json::array({kube::OwnerReference(kube::resources::kEtcdBackupStores, api::ToJson(store))});
-  return pod;
-}
-
-Json MakeCheckPod(const api::EtcdBackupStore& store, BackupPodRequest where) {
-  where.name = CheckPodName(store);
-  where.deadline = kDeadline;
-  where.command = {contract::kCheckCommand};
-  Json pod = MakeStorePod(store, where);
-  Json& annotations = pod["metadata"]["annotations"];
-  annotations[kAnnotationGeneration] = std::to_string(store.meta.generation);
-  annotations[kAnnotationSecretsVersion] = store.status.secrets_version;
-  return pod;
+Json MakeCheckPod(const api::EtcdBackupStore& store, JobSpec job) {
+  job.deadline = kDeadline;
+  job.command = {contract::kCheckCommand};
+  job.annotations[kAnnotationGeneration] = std::to_string(store.meta.generation);
+  job.annotations[kAnnotationSecretsVersion] = store.status.secrets_version;
+  return MakeJobPod(job, store);
 }
 
 bool IsCheckOf(const Json& pod, const api::EtcdBackupStore& store) {
@@ -101,15 +84,18 @@ bool IsCheckOf(const Json& pod, const api::EtcdBackupStore& store) {
          kube::Annotation(pod, kAnnotationSecretsVersion) == store.status.secrets_version;
 }
 
-StoreFindings ReadFindings(const Json& pod) {
-  const backup_plan::RunPod run = ReadRunPod(pod);
-  if (run.phase == backup_plan::RunPodPhase::kSucceeded) {
-    const Json report = ParseJson(run.report);
-    return ReadSuccess(report.is_object() ? report : Json::object());
+StoreFindings ReadFindings(const JobState& job) {
+  if (const auto* done = std::get_if<JobSucceeded>(&job))
+    return ReadSuccess(ParseJson(done->report));
+  if (const auto* blocked = std::get_if<JobBlocked>(&job))
+    return Unchecked("CheckRefused", blocked->message);
+  if (const auto* failed = std::get_if<JobFailed>(&job)) {
+    const bool ran = failed->reason != backup_plan::kReasonPodFailed;
+    return ran ? ReadFailure(*failed) : Unchecked("CheckFailed", failed->message);
   }
-  const backup_plan::RunReport report = backup_plan::ParseReport(run.report);
-  if (!report.reason.empty()) return ReadFailure(report);
-  return Unchecked("CheckFailed", run.problem.empty() ? "its pod did not finish" : run.problem);
+  const auto* running = std::get_if<JobRunning>(&job);
+  const bool has_problem = running != nullptr && !running->problem.empty();
+  return Unchecked("CheckFailed", has_problem ? running->problem : "its pod did not finish");
 }
 
 StoreFindings Unchecked(const std::string& reason, const std::string& why) {

@@ -10,7 +10,7 @@
 
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
-#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/kube/object.h"
 
 namespace quorate::op::controllers::backup {
@@ -30,16 +30,14 @@ struct StoreFindings {
   Finding clock;
 };
 
-// A pod of quoratectl that the store owns.
-kube::Json MakeStorePod(const api::EtcdBackupStore& store, const BackupPodRequest& request);
-// `where` has the image, the placement and the user IDs.
-kube::Json MakeCheckPod(const api::EtcdBackupStore& store, BackupPodRequest where);
+// `job` is from JobRunner::MakeSpec().
+kube::Json MakeCheckPod(const api::EtcdBackupStore& store, JobSpec job);
 std::string CheckPodName(const api::EtcdBackupStore& store);
 // Whether the pod was created for the store's current spec and Secrets.
 bool IsCheckOf(const kube::Json& pod, const api::EtcdBackupStore& store);
 
 // A pod that has not exited counts as unable to check the store.
-StoreFindings ReadFindings(const kube::Json& pod);
+StoreFindings ReadFindings(const JobState& job);
 // The findings when no pod could check the store.
 StoreFindings Unchecked(const std::string& reason, const std::string& why);
 

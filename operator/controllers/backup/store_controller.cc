@@ -7,12 +7,11 @@
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
+#include "operator/api/truncated_name.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
-#include "operator/controllers/backup/backup_pod.h"
 #include "operator/controllers/backup/backup_summary.h"
-#include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/controllers/backup/store_listing.h"
 #include "operator/controllers/fleet_membership.h"
@@ -131,8 +130,8 @@ StoreController::StoreController(kube::Client& live, kube::Reader& cached, io::C
       cached_(cached),
       clock_(clock),
       events_(events),
-      default_repository_(std::move(default_repository)),
-      default_ids_(default_ids),
+      runs_pods_(!default_repository.empty()),
+      runner_(live, cached, events, std::move(default_repository), default_ids),
       throttle_(clock) {}
 
 Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
@@ -147,7 +146,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   if (delay && ListingRequest(store).empty()) return Requeue{delay};
   const ReconcileThrottle::Timer lap(throttle_, ref);
   const api::BackupStoreStatus before = store.status;
-  std::chrono::milliseconds wait = kLookAgain;
+  bool listing = false;
   bool checking = false;
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
@@ -170,15 +169,14 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
       SetCondition(store, kReachable, VerdictOfRuns(summary, store.status.last_used), Now());
     }
     const bool doubted = (runs_decide && summary.failing) || TRY(HasTroubledArchive(store));
-    wait = TRY(Check(store, doubted));
-    checking = wait == kFollow && !IsChecked(store);
-    if (TRY(List(store))) wait = std::min(wait, kFollow);
+    checking = TRY(Check(store, doubted));
+    listing = TRY(List(store));
   }
   SetReady(store, Now());
-  SetKstatusFromReady(store.status.conditions, checking);
+  SetKstatusFromReady(store.status.conditions, checking && !IsChecked(store));
   store.status.observed_generation = store.meta.generation;
   TRY(WriteStatus(store, before));
-  return Requeue{wait};
+  return Requeue{checking || listing ? kFollow : kLookAgain};
 }
 
 Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBackupStore& store,
@@ -214,67 +212,71 @@ Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& sto
   return false;
 }
 
-Result<std::chrono::milliseconds> StoreController::Check(api::EtcdBackupStore& store,
-                                                         bool doubted) {
-  if (default_repository_.empty() || store.spec.pvc) return kLookAgain;
-  const auto pod = live_.Get(resources::kPods, {store.meta.namespace_name, CheckPodName(store)});
-  if (!pod.ok() && !kube::IsNotFound(pod.error())) return pod.error();
-  if (!pod.ok()) {
+Result<bool> StoreController::Check(api::EtcdBackupStore& store, bool doubted) {
+  if (!runs_pods_ || store.spec.pvc) return false;
+  Job job = TRY(runner_.Find(store.meta, CheckPodName(store)));
+  if (!job.exists()) {
     const auto& last = store.status.last_checked;
     const bool again = (doubted || HasProblem(store)) && last && Now() >= *last + kCheckAgain;
     const bool unused =
         last && Now() >= std::max(*last, store.status.last_used.value_or(*last)) + kCheckUnused;
-    if (!IsChecked(store) || again || unused) return StartCheck(store);
-    return kLookAgain;
+    if (IsChecked(store) && !again && !unused) return false;
+    const JobSpec spec = TRY(MakeSpec(store, CheckPodName(store)));
+    job = TRY(runner_.StartPod(spec.owner, MakeCheckPod(store, spec)));
   }
-  const bool owned = kube::ControllerUid(*pod) == store.meta.uid;
-  if (!owned && !IsOrphanedPod(*pod)) return kLookAgain;  // somebody else's pod
-  const bool current = owned && IsCheckOf(*pod, store);
-  const bool ended = ReadRunPod(*pod).ended();
-  const auto created = api::ParseTime(kube::Text(*pod, "/metadata/creationTimestamp"));
-  const bool late = created && Now() > *created + kPatience;  // no node has room for it
-  if (current && !ended && !late) return kFollow;
-  if (current) SetFindings(store, ReadFindings(*pod), Now());
-  TRY(DeletePod(live_, *pod));
-  return current ? kLookAgain : kFollow;
+  const auto* blocked = job.As<JobBlocked>();
+  if (blocked != nullptr && blocked->cause == JobBlocked::Cause::kTerminating) return true;
+  const bool outdated = job.exists() && !IsCheckOf(job.pod, store);
+  const auto* running = job.As<JobRunning>();
+  if (!outdated && running != nullptr && Now() <= running->created.value_or(Now()) + kPatience)
+    return true;
+  if (!outdated) SetFindings(store, ReadFindings(job.state), Now());
+  TRY(runner_.Delete(job));
+  return outdated;
 }
 
 // Runs where the first cluster of the namespace runs, because images may need its pull secrets and
 // nodes its tolerations.
-Result<BackupPodRequest> StoreController::PodSettings(const api::EtcdBackupStore& store) {
+Result<JobSpec> StoreController::MakeSpec(const api::EtcdBackupStore& store,
+                                          const std::string& name) {
   const auto clusters = TRY(
       ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, store.meta.namespace_name));
-  BackupPodRequest request;
-  request.image = default_repository_ + ":" + QUORATE_VERSION;
-  request.user_ids = default_ids_;
+  JobSpec spec = runner_.MakeSpec(api::ToJson(store), name, nullptr);
   if (!clusters.empty()) {
     const auto first = TRY(ReadClusterOfFleet(cached_, clusters.front()));
-    request.placement = PlacementOf(first.cluster, default_ids_);
+    spec.placement = runner_.MakeSpec({}, name, &first.cluster).placement;
   }
-  return request;
+  return spec;
 }
 
-// Returns whether a request is open.
-Result<bool> StoreController::List(const api::EtcdBackupStore& store) {
-  if (default_repository_.empty()) return false;
-  auto open = ServeListing(
-      live_, cached_, store, [&] { return PodSettings(store); }, Now());
-  if (open.ok() || !IsPodRefusal(open.error())) return open;
-  if (ListingRequest(store).empty()) return open;
-  RefuseListing(events_, store,
-                "the pod that lists the store was rejected: " + open.error().message +
-                    "; fix the namespace's quota or policy, or the store's pod settings");
+Result<bool> StoreController::List(api::EtcdBackupStore& store) {
+  if (!runs_pods_) return false;
+  const std::string request = ListingRequest(store);
+  const std::string name = api::TruncatedName(store.meta.name + "-list", api::kObjectNameBytesMax);
+  Job job = TRY(runner_.FindCached(store.meta, name));
+  if (job.exists()) {
+    const auto created = api::ParseTime(kube::Text(job.pod, "/metadata/creationTimestamp"));
+    if (kube::Annotation(job.pod, kAnnotationList) != request) {
+      TRY(runner_.Delete(job));
+    } else if (created && Now() > *created + kListingLifetime) {
+      TRY(WithdrawListing(live_, store));
+    }
+    return true;
+  }
+  if (request.empty()) return false;
+  JobSpec spec = TRY(MakeSpec(store, name));
+  spec.command = {backup_contract::kCatalogCommand};
+  spec.deadline = kListingLifetime;
+  spec.annotations[kAnnotationList] = request;
+  job = TRY(runner_.StartPod(spec.owner, MakeJobPod(spec, store)));
+  const auto* blocked = job.As<JobBlocked>();
+  if (blocked == nullptr || blocked->cause == JobBlocked::Cause::kTerminating) return true;
+  const bool refused = blocked->cause == JobBlocked::Cause::kRefused;
+  RefuseListing(
+      events_, store,
+      blocked->message +
+          (refused ? "; fix the namespace's quota or policy, or the store's pod settings" : ""));
   return false;
-}
-
-Result<std::chrono::milliseconds> StoreController::StartCheck(api::EtcdBackupStore& store) {
-  const BackupPodRequest settings = TRY(PodSettings(store));
-  const auto made = live_.Create(resources::kPods, MakeCheckPod(store, settings));
-  if (made.ok() || kube::IsAlreadyExists(made.error())) return kFollow;
-  const kube::Reason reason = kube::ReasonOf(made.error());
-  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return made.error();
-  SetFindings(store, Unchecked("CheckRefused", made.error().message), Now());
-  return kLookAgain;
 }
 
 Status StoreController::WriteStatus(const api::EtcdBackupStore& store,

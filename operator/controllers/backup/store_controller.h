@@ -19,6 +19,7 @@
 
 #include "operator/api/backup_kinds.h"
 #include "operator/api/etcd_backup_store.h"
+#include "operator/controllers/backup/job_runner.h"
 #include "operator/controllers/backup/reconcile_throttle.h"
 #include "operator/controllers/backup/store_check.h"
 #include "operator/controllers/backup/store_secrets.h"
@@ -47,12 +48,12 @@ class StoreController : public runtime::Reconciler {
   // Whether the archive of a cluster, or its copy, goes here and does not go on, for whatever
   // reason.
   Result<bool> HasTroubledArchive(const api::EtcdBackupStore& store);
-  // Follows the check's pod, or starts one if it is time. Returns when to look again. `doubted`:
-  // what uses the store fails.
-  Result<std::chrono::milliseconds> Check(api::EtcdBackupStore& store, bool doubted);
-  Result<std::chrono::milliseconds> StartCheck(api::EtcdBackupStore& store);
-  Result<bool> List(const api::EtcdBackupStore& store);
-  Result<BackupPodRequest> PodSettings(const api::EtcdBackupStore& store);
+  // Follows the check's pod, or starts one if it is time. Returns whether a check is running.
+  // `doubted`: what uses the store fails.
+  Result<bool> Check(api::EtcdBackupStore& store, bool doubted);
+  // Returns whether a request is open.
+  Result<bool> List(api::EtcdBackupStore& store);
+  Result<JobSpec> MakeSpec(const api::EtcdBackupStore& store, const std::string& name);
   Status WriteStatus(const api::EtcdBackupStore& store, const api::BackupStoreStatus& before);
   api::Time Now() const;
 
@@ -60,8 +61,8 @@ class StoreController : public runtime::Reconciler {
   kube::Reader& cached_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  const std::string default_repository_;
-  const api::UserIds default_ids_;
+  const bool runs_pods_;
+  JobRunner runner_;
   ReconcileThrottle throttle_;
 };
 

@@ -1,4 +1,4 @@
-// ServeListing: lists the backups of a store on request, for `kubectl quorate backups`.
+// Store listing: lists the backups of a store on request, for `kubectl quorate backups`.
 //
 // Only a pod has the store's credentials, workload identity and volume. So the client sets the
 // annotation quorate.dev/list on the EtcdBackupStore to a new value. The operator starts a pod that
@@ -10,20 +10,20 @@
 // conditions, because they may be older than its request: Secrets are not watched.
 //
 // Thread: several workers, never two for one store.
-// Errors: those of Kubernetes, including the refusal of the pod.
 #pragma once
 
-#include <functional>
+#include <chrono>
 #include <string>
 
 #include "operator/api/etcd_backup_store.h"
-#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/events.h"
 
 namespace quorate::op::controllers::backup {
 
 inline constexpr const char* kAnnotationList = "quorate.dev/list";
+inline constexpr std::chrono::minutes kListingLifetime{15};
 
 // The ID of the open request; empty if there is none.
 std::string ListingRequest(const api::EtcdBackupStore& store);
@@ -32,9 +32,7 @@ std::string ListingRequest(const api::EtcdBackupStore& store);
 void RefuseListing(runtime::EventRecorder& events, const api::EtcdBackupStore& store,
                    const std::string& reason);
 
-// Returns whether a request is still open. `where` gives the image and the placement of the pod.
-Result<bool> ServeListing(kube::Client& live, kube::Reader& cached,
-                          const api::EtcdBackupStore& store,
-                          const std::function<Result<BackupPodRequest>()>& where, api::Time now);
+// Removes the request from the store.
+Status WithdrawListing(kube::Client& live, const api::EtcdBackupStore& store);
 
 }  // namespace quorate::op::controllers::backup

@@ -27,20 +27,18 @@ class Runner {
   RunDecision Pass() {
     RunDecision decision = DecideRun(input_);
     input_.backup.status = decision.status;
-    if (decision.action == RunAction::kCreatePod) input_.pod = RunPod{decision.pod, {}, {}, "", ""};
-    if (decision.action == RunAction::kDeletePod) input_.pod.reset();
+    if (decision.action == RunAction::kCreatePod) input_.pod = JobRunning{};
+    if (decision.action == RunAction::kDeletePod) input_.pod = JobAbsent{};
     return decision;
   }
-  void End(RunPodPhase phase, const std::string& report) {
-    input_.pod->phase = phase;
-    input_.pod->report = report;
-    input_.pod->finished = input_.now;
+  void End(bool succeeded, const std::string& report) {
+    input_.pod = EndedJob(succeeded, report, input_.now);
   }
   void Later(seconds time) { input_.now += time; }
   void Block(const std::string& why) { input_.blocked = why; }
-  void LosePod() { input_.pod.reset(); }
+  void LosePod() { input_.pod = JobAbsent{}; }
   const api::BackupStatus& status() const { return input_.backup.status; }
-  bool has_pod() const { return input_.pod.has_value(); }
+  bool has_pod() const { return !std::holds_alternative<JobAbsent>(input_.pod); }
 
  private:
   RunInput input_;
@@ -50,7 +48,7 @@ TEST(RunTest, AGoodReportCompletesTheBackupAndThePodGoes) {
   Runner run;
   EXPECT_EQ(run.Pass().pod, "b-1");
   EXPECT_EQ(run.status().phase, BackupPhase::kRunning);
-  run.End(RunPodPhase::kSucceeded, kGoodReport);
+  run.End(true, kGoodReport);
   run.Pass();
   EXPECT_EQ(run.status().phase, BackupPhase::kCompleted);
   EXPECT_EQ(run.status().revision, 7);
@@ -63,7 +61,7 @@ TEST(RunTest, AGoodReportCompletesTheBackupAndThePodGoes) {
 TEST(RunTest, AFailureIsTriedAgainAfterAPauseAndThenGivenUpWithItsReason) {
   Runner run;
   run.Pass();
-  run.End(RunPodPhase::kFailed, R"({"reason":"AccessDenied","message":"store s: access denied"})");
+  run.End(false, R"({"reason":"AccessDenied","message":"store s: access denied"})");
   const RunDecision paused = run.Pass();
   EXPECT_EQ(paused.action, RunAction::kNothing);
   EXPECT_EQ(run.status().message, "store s: access denied");
@@ -71,7 +69,7 @@ TEST(RunTest, AFailureIsTriedAgainAfterAPauseAndThenGivenUpWithItsReason) {
   run.Later(seconds(10));
   EXPECT_EQ(run.Pass().pod, "b-2");
   EXPECT_EQ(run.status().attempt, 2);
-  run.End(RunPodPhase::kFailed, R"({"reason":"AccessDenied","message":"store s: access denied"})");
+  run.End(false, R"({"reason":"AccessDenied","message":"store s: access denied"})");
   run.Pass();
   EXPECT_EQ(run.status().phase, BackupPhase::kFailed);
   EXPECT_EQ(run.status().reason, "AccessDenied");
@@ -80,7 +78,7 @@ TEST(RunTest, AFailureIsTriedAgainAfterAPauseAndThenGivenUpWithItsReason) {
 TEST(RunTest, ASuccessWithoutAReportIsNoBackup) {
   Runner run;
   run.Pass();
-  run.End(RunPodPhase::kSucceeded, "");
+  run.End(true, "");
   run.Pass();
   EXPECT_EQ(run.status().phase, BackupPhase::kRunning);
   EXPECT_EQ(run.status().message, "the backup pod ended without a report");
@@ -118,7 +116,7 @@ TEST(RunTest, AttemptsThatNeverEndAreGivenUp) {
 TEST(RunTest, AWrongStoreIsNotTriedAgain) {
   Runner run;
   run.Pass();
-  run.End(RunPodPhase::kFailed, R"({"reason":"InvalidStore","message":"set the region"})");
+  run.End(false, R"({"reason":"InvalidStore","message":"set the region"})");
   run.Pass();
   EXPECT_EQ(run.status().phase, BackupPhase::kFailed);
   EXPECT_EQ(run.status().message, "set the region");
@@ -128,7 +126,7 @@ TEST(RunTest, AWrongStoreIsNotTriedAgain) {
 TEST(RunTest, WhatBlocksTheStartBlocksTheNextAttemptToo) {
   Runner run;
   run.Pass();
-  run.End(RunPodPhase::kFailed, R"({"reason":"ClusterUnreachable","message":"refused"})");
+  run.End(false, R"({"reason":"ClusterUnreachable","message":"refused"})");
   run.Later(seconds(10));
   run.Block("EtcdCluster a is not available");
   EXPECT_EQ(run.Pass().action, RunAction::kNothing);

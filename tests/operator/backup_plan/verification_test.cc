@@ -31,26 +31,23 @@ class VerificationDriver {
   VerificationDecision Pass() {
     VerificationDecision decision = DecideVerification(input_);
     input_.backup.status.verification = decision.status;
-    if (decision.action == RunAction::kCreatePod) input_.pod = RunPod{decision.pod, {}, {}, "", ""};
-    if (decision.action == RunAction::kDeletePod) input_.pod.reset();
+    if (decision.action == RunAction::kCreatePod) input_.pod = JobRunning{};
+    if (decision.action == RunAction::kDeletePod) input_.pod = JobAbsent{};
     return decision;
   }
   // Runs the next attempt with this result, and returns the pod's name.
   std::string Attempt(const std::string& report, const std::string& problem = "") {
     std::string pod = Pass().pod;
-    if (!input_.pod) return "no pod";
-    input_.pod->phase = report == kGood ? RunPodPhase::kSucceeded : RunPodPhase::kFailed;
-    input_.pod->report = report;
-    input_.pod->problem = problem;
-    input_.pod->finished = input_.now;
+    if (!has_pod()) return "no pod";
+    input_.pod = EndedJob(report == kGood, report, input_.now, problem);
     Pass();
     return pod;
   }
   void Later(seconds time) { input_.now += time; }
   void Ask(VerifyMode mode) { input_.backup.spec.verify = mode; }
   void Block(const std::string& why) { input_.blocked = why; }
-  void LosePod() { input_.pod.reset(); }
-  bool has_pod() const { return input_.pod.has_value(); }
+  void LosePod() { input_.pod = JobAbsent{}; }
+  bool has_pod() const { return !std::holds_alternative<JobAbsent>(input_.pod); }
   bool has_status() const { return input_.backup.status.verification.has_value(); }
   api::VerificationStatus status() const {
     return input_.backup.status.verification.value_or(api::VerificationStatus{});
@@ -58,7 +55,7 @@ class VerificationDriver {
   const api::EtcdBackup& backup() const { return input_.backup; }
 
  private:
-  VerificationInput input_;
+  RunInput input_;
 };
 
 TEST(VerificationTest, NothingIsDoneUnlessItIsAskedFor) {

@@ -1,9 +1,9 @@
 // Where the pods of backups may run, and what they carry.
-#include "operator/controllers/backup/backup_pod.h"
-
 #include <gtest/gtest.h>
 
 #include <string>
+
+#include "operator/controllers/backup/job_pod.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -33,10 +33,10 @@ TEST(BackupPodTest, TheStoresSettingsTakePrecedence) {
   store.spec.pod.labels = {{"team", "db"}};
   store.spec.pod.spec.json = R"({"priorityClassName":"batch",
       "containers":[{"name":"quoratectl","env":[{"name":"TZ","value":"UTC"}]}]})";
-  backup::BackupPodRequest request;
+  backup::JobSpec request;
   request.name = "x";
   request.placement = backup::PlacementOf(cluster, api::UserIds::kFixed);
-  const Json pod = backup::MakeBackupPod(api::EtcdBackup(), store, request);
+  const Json pod = backup::MakeJobPod(request, store);
   EXPECT_EQ(pod["spec"]["priorityClassName"], "batch");
   EXPECT_EQ(pod["metadata"]["labels"]["team"], "db");
   ASSERT_EQ(pod["spec"]["containers"].size(), 1u);
@@ -50,9 +50,9 @@ TEST(BackupPodTest, AsksOnlyForTheKeysThatItsCommandNeeds) {
   store.spec.encryption.emplace().key = "2027";
   store.spec.encryption->keys_from = api::KeyProgramSpec{"vault:1", {"vault"}, {"2026"}, ""};
   const auto asked = [&](const std::string& command) {
-    backup::BackupPodRequest request;
+    backup::JobSpec request;
     request.command = {command};
-    const Json pod = backup::MakeBackupPod(api::EtcdBackup(), store, request);
+    const Json pod = backup::MakeJobPod(request, store);
     return pod["spec"].value("initContainers", Json::array()).size();
   };
   EXPECT_EQ(asked("save"), 1u);
@@ -66,13 +66,14 @@ TEST(BackupPodTest, ReportsWhyItsKeysCouldNotBeFetched) {
   Json pod = Json::parse(R"({"status":{"phase":"Pending",
       "containerStatuses":[{"name":"backup","state":{"waiting":{"reason":"PodInitializing"}}}],
       "initContainerStatuses":[{"name":"backup-key-1","state":{"running":{}}}]}})");
-  EXPECT_EQ(backup::ReadRunPod(pod).problem, "");
+  EXPECT_EQ(std::get<backup::JobRunning>(backup::ReadJob(pod)).problem, "");
   Json& state = pod["status"]["initContainerStatuses"][0]["state"];
   state = Json::parse(R"({"waiting":{"reason":"ErrImagePull","message":"not found"}})");
-  EXPECT_EQ(backup::ReadRunPod(pod).problem, "backup-key-1: ErrImagePull: not found");
+  EXPECT_EQ(std::get<backup::JobRunning>(backup::ReadJob(pod)).problem,
+            "backup-key-1: ErrImagePull: not found");
   state = Json::parse(R"({"terminated":{"exitCode":2,"message":"permission denied\n"}})");
   pod["status"]["phase"] = "Failed";
-  EXPECT_EQ(backup_plan::ReportOf(backup::ReadRunPod(pod)).message,
+  EXPECT_EQ(std::get<backup::JobFailed>(backup::ReadJob(pod)).message,
             "backup-key-1 failed: permission denied");
 }
 
@@ -83,7 +84,7 @@ TEST(BackupPodTest, TheProgramThatFetchesKeysGetsTheProxyToo) {
   store.spec.encryption->keys_from = api::KeyProgramSpec{"vault:1", {"vault"}, {}, ""};
   store.spec.pod.spec.json = R"({"containers":[{"name":"quoratectl","env":[
       {"name":"HTTPS_PROXY","value":"http://proxy:3128"},{"name":"TZ","value":"UTC"}]}]})";
-  const Json spec = backup::MakeBackupPod(api::EtcdBackup(), store, {})["spec"];
+  const Json spec = backup::MakeJobPod({}, store)["spec"];
   const Json proxy{{"name", "HTTPS_PROXY"}, {"value", "http://proxy:3128"}};
   for (const char* list : {"initContainers", "containers"}) {
     const Json& variables = spec[list][0]["env"];

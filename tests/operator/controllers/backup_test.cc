@@ -88,6 +88,18 @@ TEST_F(BackupTest, AFailedAttemptIsTriedAgainAndThenGivenUp) {
   EXPECT_EQ(Run(backups_, "b"), std::nullopt);
 }
 
+// The pause counted from the end of the container, so it never ended for one that had not run.
+TEST_F(BackupTest, APodThatWasEvictedBeforeItRanIsRetried) {
+  PutBackup("b");
+  Run(backups_, "b");
+  api_.Mutate(resources::kPods, {"default", "b-1"}, [](Json& pod) {
+    pod["status"] = {{"phase", "Failed"}, {"reason", "Evicted"}, {"message", "disk"}};
+  });
+  clock_.Advance(std::chrono::seconds(10));
+  Run(backups_, "b");
+  EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"b-2"});
+}
+
 TEST_F(BackupTest, ALostPodIsMadeAgain) {
   PutBackup("b");
   Run(backups_, "b");
@@ -124,8 +136,7 @@ TEST_F(BackupTest, AStrangersPodIsNotTakenForOurs) {
   Run(backups_, "b");
   EXPECT_EQ(Phase("b"), "Pending");
   EXPECT_EQ(Of("b", "message"),
-            "pod b-1 already exists and does not belong to this EtcdBackup; delete it, or give the "
-            "backup another name");
+            "pod b-1 already exists and does not belong to this EtcdBackup; delete it");
 }
 
 // Under a quota on limits the backup said Running for hours, and there was no pod.

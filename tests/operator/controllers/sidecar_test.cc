@@ -1,5 +1,5 @@
 // Pods of quoratectl into which a webhook has injected a container that never exits.
-#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
 namespace quorate::op::controllers {
@@ -54,11 +54,11 @@ TEST_F(SidecarTest, AStoreCheckEnds) {
   EXPECT_TRUE(Names(resources::kPods).empty());
 }
 
-TEST(ReadRunPodTest, AFailedSidecarDoesNotFailTheRun) {
+TEST(ReadJobTest, AFailedSidecarDoesNotFailTheRun) {
   const Json pod = Json::parse(R"({"status":{"phase":"Failed","containerStatuses":[
       {"name":"proxy","state":{"terminated":{"exitCode":137}}},
       {"name":"archive","state":{"terminated":{"exitCode":0}}}]}})");
-  EXPECT_EQ(backup::ReadRunPod(pod).phase, backup_plan::RunPodPhase::kSucceeded);
+  EXPECT_TRUE(std::holds_alternative<backup::JobSucceeded>(backup::ReadJob(pod)));
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ TEST_F(StoreCheckTest, AListingIsRefusedIfItsPodIsRejected) {
   RequestListing("1");
   Look();
   EXPECT_TRUE(
-      NotesOf("ListRefused").starts_with("request 1: the pod that lists the store was rejected: "));
+      NotesOf("ListRefused").starts_with("request 1: the API server rejected the backup pod: "));
   EXPECT_TRUE(NotesOf("ListRefused").ends_with("quota or policy, or the store's pod settings\n"));
 }
 

@@ -55,14 +55,13 @@ TEST_F(BackupVerifierTest, ACompletedBackupIsRestoredInAPodWithEnoughDiskSpace) 
 TEST(BackupPodTest, LargeScratchSpaceIsRequested) {
   api::EtcdBackupStore store;
   store.spec.pvc.emplace();
-  backup::BackupPodRequest request;
+  backup::JobSpec request;
   request.scratch_bytes = std::int64_t{3} << 30;
-  const Json pod = backup::MakeBackupPod(api::EtcdBackup(), store, request);
+  const Json pod = backup::MakeJobPod(request, store);
   const Json& asked = pod["spec"]["containers"][0]["resources"]["requests"];
   EXPECT_EQ(asked["ephemeral-storage"], "3072Mi") << "a node whose disk is full ends other pods";
   request.scratch_bytes = std::int64_t{1100} << 20;
-  const Json resources = backup::MakeBackupPod(api::EtcdBackup(), store,
-                                               request)["spec"]["containers"][0]["resources"];
+  const Json resources = backup::MakeJobPod(request, store)["spec"]["containers"][0]["resources"];
   EXPECT_EQ(resources["requests"]["ephemeral-storage"], "1100Mi") << "GKE Autopilot gives 1 GiB";
   EXPECT_EQ(resources["limits"]["ephemeral-storage"], "1100Mi");
 }

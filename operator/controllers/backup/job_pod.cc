@@ -1,4 +1,4 @@
-#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/job_pod.h"
 
 #include <utility>
 
@@ -10,6 +10,7 @@
 #include "operator/cluster/act/certificate_access.h"
 #include "operator/cluster/act/pod_template.h"
 #include "operator/cluster/act/restricted.h"
+#include "operator/cluster/act/second_store.h"
 #include "operator/cluster/act/store_access.h"
 #include "operator/model/timeline.h"
 
@@ -31,21 +32,6 @@ const Json* OwnStatus(const Json& pod) {
     if (name == "backup" || name == "archive") return &status;
   }
   return nullptr;
-}
-
-// An injected sidecar can keep the pod Running after quoratectl has exited, or make it fail. So the
-// pod's phase counts only while our container has no exit code.
-backup_plan::RunPodPhase PhaseOfRun(const Json& pod, const Json* own) {
-  using backup_plan::RunPodPhase;
-  if (own != nullptr && kube::Find(*own, "/state/terminated/exitCode") != nullptr) {
-    const bool succeeded = kube::Number(*own, "/state/terminated/exitCode") == 0;
-    return succeeded ? RunPodPhase::kSucceeded : RunPodPhase::kFailed;
-  }
-  const std::string phase = kube::Text(pod, "/status/phase");
-  if (phase == "Succeeded") return RunPodPhase::kSucceeded;
-  if (phase == "Failed") return RunPodPhase::kFailed;
-  const bool runs = own != nullptr && kube::Find(*own, "/state/running") != nullptr;
-  return runs || phase == "Running" ? RunPodPhase::kRunning : RunPodPhase::kPending;
 }
 
 // Why the containers that run before quoratectl have not ended well, such as the program that has
@@ -93,10 +79,10 @@ std::string ProblemOf(const Json& pod) {
   return {};
 }
 
-Json ResourcesOf(const api::EtcdBackupStore& store) {
+Json ResourcesOf(const api::EtcdBackupStore& store, const char* cpu) {
   if (store.spec.resources) return api::ToJson(store)["spec"]["resources"];
   // Both limits are set, because a quota on limits refuses pods that leave one out.
-  return {{"requests", {{"cpu", "50m"}, {"memory", "64Mi"}}},
+  return {{"requests", {{"cpu", cpu}, {"memory", "64Mi"}}},
           {"limits", {{"cpu", "1"}, {"memory", "512Mi"}}}};
 }
 
@@ -139,16 +125,43 @@ void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
 
 // The store as the command needs it. A new backup needs only its own key, and a copy, a deletion or
 // a listing none. So they go on when the program that has the keys fails, or an old key is gone.
-api::BackupStoreSpec StoreFor(const BackupPodRequest& request, api::BackupStoreSpec store) {
-  const std::string command = request.command.empty() ? "" : request.command[0];
+api::BackupStoreSpec StoreFor(const std::string& command, api::BackupStoreSpec store) {
   if (command == contract::kCopyCommand || command == contract::kDeleteCommand ||
       command == contract::kCatalogCommand) {
     store.encryption.reset();
   }
+  if (command == contract::kCopyCommand) store.upload_limit = {};  // the second store's applies
   if (command == contract::kSaveCommand && store.encryption && store.encryption->keys_from) {
     store.encryption->keys_from->old_keys.clear();
   }
   return store;
+}
+
+// The kubelet would replace "$(NAME)" with a variable, which may hold a credential.
+std::string Unexpanded(const std::string& text) {
+  std::string escaped;
+  for (const char c : text) escaped.append(c == '$' ? 2 : 1, c);
+  return escaped;
+}
+
+Json MakeJobMetadata(const JobSpec& job, const std::string& component) {
+  Json owner = kube::OwnerReference(kube::resources::kEtcdClusters, job.owner);
+  owner["kind"] = kube::Text(job.owner, "/kind");  // all our kinds have one API version
+  Json meta{{"labels", job.labels}, {"ownerReferences", Json::array({std::move(owner)})}};
+  meta["labels"][std::string(api::kLabelManagedBy)] = std::string(api::kManagedBy);
+  meta["labels"][std::string(api::kLabelName)] = "quorate";
+  meta["labels"][std::string(api::kLabelComponent)] = component;
+  if (!job.annotations.empty()) meta["annotations"] = job.annotations;
+  return meta;
+}
+
+void AddSecondStore(const JobSpec& job, const std::string& verb, Json& pod_spec, Json& container) {
+  if (!job.second_store) return;
+  if (verb != contract::kCopyCommand) {
+    act::OfferSecondStore(*job.second_store, job.second_store_after, pod_spec, container);
+  } else if (const auto words = act::AddSecondAccess(*job.second_store, pod_spec, container)) {
+    for (const std::string& word : *words) container["command"].push_back(word);
+  }
 }
 
 }  // namespace
@@ -169,66 +182,76 @@ Json PlacementOf(const api::EtcdCluster& cluster, api::UserIds default_ids) {
   return placement;
 }
 
-Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& store,
-                   const BackupPodRequest& request) {
-  const api::BackupStoreSpec access = StoreFor(request, store.spec);
-  const kube::ObjectRef ref{backup.meta.namespace_name, request.name};
-  Json pod = kube::MakeObject(kube::resources::kPods, ref);
-  Json& meta = pod["metadata"];
-  meta["labels"] = {{std::string(api::kLabelBackup), backup.meta.name},
-                    {std::string(api::kLabelManagedBy), std::string(api::kManagedBy)},
-                    {std::string(api::kLabelName), "quorate"},
-                    {std::string(api::kLabelComponent), "backup"}};
-  meta["ownerReferences"] =
-      Json::array({kube::OwnerReference(kube::resources::kEtcdBackups, api::ToJson(backup))});
+Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store) {
+  const std::string verb = job.command.empty() ? "" : job.command[0];
+  const bool archives = verb == contract::kArchiveCommand;
+  const std::string component = archives ? "archive" : "backup";
+  const api::BackupStoreSpec access = StoreFor(verb, store.spec);
+  Json pod = kube::MakeObject(kube::resources::kPods, {kube::Namespace(job.owner), job.name});
+  pod["metadata"].update(MakeJobMetadata(job, component));
   Json command = {"/usr/local/bin/quoratectl", contract::kBackupCommand};
-  for (const std::string& word : request.command) command.push_back(word);
+  for (const std::string& word : job.command) command.push_back(Unexpanded(word));
   for (const std::string& word : act::StoreArguments(access)) command.push_back(word);
   command.push_back(contract::Argument(contract::kTerminationLogFlag, "/dev/termination-log"));
-  Json container{{"name", "backup"},
-                 {"image", request.image},
+  Json container{{"name", component},
+                 {"image", job.image},
                  {"imagePullPolicy", "IfNotPresent"},
                  {"command", std::move(command)},
                  {"env", Json::array()},
                  {"volumeMounts", Json::array({{{"name", "tmp"}, {"mountPath", "/tmp"}}})},
                  {"terminationMessagePolicy", "FallbackToLogsOnError"},
-                 {"resources", ResourcesOf(store)},
+                 {"resources", ResourcesOf(store, archives ? "20m" : "50m")},
                  {"securityContext", act::RestrictedContainer()}};
   pod["spec"] = {{"restartPolicy", "Never"},
-                 {"activeDeadlineSeconds", request.deadline.count()},
+                 {"activeDeadlineSeconds", job.deadline.count()},
                  {"automountServiceAccountToken", false},
                  {"enableServiceLinks", false},
-                 {"securityContext", act::RestrictedPod(request.user_ids)},
+                 {"securityContext", act::RestrictedPod(api::UserIds::kFixed)},
                  {"volumes", Json::array({{{"name", "tmp"}, {"emptyDir", Json::object()}}})}};
-  if (request.scratch_bytes > 0) LimitScratch(request.scratch_bytes, pod["spec"], container);
-  if (request.placement.is_object()) pod["spec"].update(request.placement);
+  if (job.scratch_bytes > 0) LimitScratch(job.scratch_bytes, pod["spec"], container);
+  if (job.placement.is_object()) pod["spec"].update(job.placement);
   act::AddStoreAccess(access, pod["spec"], container);
-  if (request.connects_to) act::AddRootAccess(*request.connects_to, pod["spec"], container);
+  if (archives) {
+    const Json port{{"name", "metrics"}, {"containerPort", api::kMetricsPort}, {"protocol", "TCP"}};
+    container["ports"] = Json::array({port});
+    // Another order would change the digest of the pod's settings, and restart every archiver.
+    AddSecondStore(job, verb, pod["spec"], container);
+  }
+  for (const auto& [name, value] : job.environment) {
+    container["env"].push_back({{"name", name}, {"value", Unexpanded(value)}});
+  }
+  if (job.connects_to) act::AddRootAccess(*job.connects_to, pod["spec"], container);
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
+  if (!archives) AddSecondStore(job, verb, pod["spec"], pod["spec"]["containers"][0]);
   return pod;
 }
 
-void AddTimelines(const api::EtcdCluster& cluster, Json& container) {
+void AddTimelines(const api::EtcdCluster& cluster, JobSpec& job) {
   const auto timelines = model::TimelinesOf(cluster);
   if (timelines.empty()) return;
-  container["env"].push_back(
-      {{"name", contract::kTimelinesVariable}, {"value", contract::FormatTimelines(timelines)}});
+  job.environment[contract::kTimelinesVariable] = contract::FormatTimelines(timelines);
 }
 
-backup_plan::RunPod ReadRunPod(const Json& pod) {
-  backup_plan::RunPod out;
-  out.name = kube::Name(pod);
-  out.created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
-  const Json* own = OwnStatus(pod);
-  out.phase = PhaseOfRun(pod, own);
-  const Json* ended = own != nullptr ? kube::Find(*own, "/state/terminated") : nullptr;
-  if (ended != nullptr) {
-    out.report = kube::Text(*ended, "/message");
-    out.finished = api::ParseTime(kube::Text(*ended, "/finishedAt"));
+// An injected sidecar can keep the pod Running after quoratectl has exited, or make it fail. So the
+// pod's phase counts only while our container has no exit code.
+JobState ReadJob(const Json& pod) {
+  const Json* found = OwnStatus(pod);
+  const Json own = found != nullptr ? *found : Json::object();
+  const auto created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
+  std::string phase = kube::Text(pod, "/status/phase");
+  if (const Json* code = kube::Find(own, "/state/terminated/exitCode")) {
+    phase = *code == 0 ? "Succeeded" : "Failed";
   }
-  out.problem = ProblemOf(pod);
-  return out;
+  if (phase != "Succeeded" && phase != "Failed") {
+    return JobRunning{phase == "Running" || kube::Find(own, "/state/running") != nullptr,
+                      ProblemOf(pod), created};
+  }
+  auto finished = api::ParseTime(kube::Text(own, "/state/terminated/finishedAt"));
+  // A container that never ran has no such time, but the pause before a retry needs a fixed start.
+  if (!finished && phase == "Failed") finished = created;
+  return backup_plan::EndedJob(phase == "Succeeded", kube::Text(own, "/state/terminated/message"),
+                               finished, ProblemOf(pod));
 }
 
 }  // namespace quorate::op::controllers::backup

@@ -1,0 +1,124 @@
+#include "operator/controllers/backup/job_runner.h"
+
+#include <utility>
+
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/names.h"
+#include "operator/cluster/act/restricted.h"
+#include "operator/controllers/backup/usable_store.h"
+#include "operator/kube/find_object.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+bool IsOrphanedPod(const Json& pod) {
+  const std::string component = kube::Label(pod, api::kLabelComponent);
+  return kube::ControllerUid(pod).empty() &&
+         kube::Label(pod, api::kLabelManagedBy) == api::kManagedBy &&
+         (component == "backup" || component == "archive");
+}
+
+JobBlocked Terminating(const Json& pod) {
+  return {JobBlocked::Cause::kTerminating,
+          "the previous pod " + kube::Name(pod) + " is terminating"};
+}
+
+}  // namespace
+
+JobRunner::JobRunner(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
+                     std::string default_repository, api::UserIds default_ids)
+    : live_(live),
+      cached_(cached),
+      events_(events),
+      default_repository_(std::move(default_repository)),
+      default_ids_(default_ids) {}
+
+JobSpec JobRunner::MakeSpec(Json owner, std::string name, const api::EtcdCluster* cluster) const {
+  JobSpec spec;
+  spec.owner = std::move(owner);
+  spec.name = std::move(name);
+  if (cluster != nullptr) {
+    spec.image = api::ToolsImageOf(cluster->spec, default_repository_);
+    spec.placement = PlacementOf(*cluster, default_ids_);
+  } else {
+    spec.image = default_repository_ + ":" + QUORATE_VERSION;
+    spec.placement["securityContext"] = act::RestrictedPod(default_ids_);
+  }
+  return spec;
+}
+
+Result<Job> JobRunner::Find(const api::ObjectMeta& owner, const std::string& name) {
+  if (name.empty()) return Job{};
+  auto pod = TRY(kube::FindObject(live_, resources::kPods, {owner.namespace_name, name}));
+  return JobOf(owner.uid, std::move(pod));
+}
+
+Result<Job> JobRunner::FindCached(const api::ObjectMeta& owner, const std::string& name,
+                                  const std::string& selector) {
+  if (name.empty()) return Job{};
+  if (selector.empty()) {
+    auto pod = TRY(kube::FindObject(cached_, resources::kPods, {owner.namespace_name, name}));
+    return JobOf(owner.uid, std::move(pod));
+  }
+  for (const auto& pod : TRY(cached_.List(resources::kPods, owner.namespace_name, selector))) {
+    if (kube::Name(*pod) == name) return JobOf(owner.uid, std::make_optional(*pod));
+  }
+  return Job{};
+}
+
+Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> pod) {
+  if (!pod) return Job{};
+  Job job;
+  job.pod = *std::move(pod);
+  if (IsOrphanedPod(job.pod)) TRY(Delete(job));
+  if (kube::ControllerUid(job.pod) != owner_uid) return Job{};
+  job.state = kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod)) : ReadJob(job.pod);
+  return job;
+}
+
+Result<Job> JobRunner::Start(const JobSpec& spec, const std::string& store) {
+  const UsableStore found = TRY(FindStore(live_, cached_, {kube::Namespace(spec.owner), store}));
+  if (!found.store || !found.problem.empty()) {
+    return Job{JobBlocked{JobBlocked::Cause::kUnusableStore, found.problem}};
+  }
+  return StartPod(spec.owner, MakeJobPod(spec, *found.store));
+}
+
+Result<Job> JobRunner::StartPod(const Json& owner, const Json& pod) {
+  using Cause = JobBlocked::Cause;
+  const auto created = live_.Create(resources::kPods, pod);
+  if (created.ok()) return JobOf(kube::Uid(owner), std::make_optional(*created));
+  const kube::Reason reason = kube::ReasonOf(created.error());
+  const std::string rejected = "the API server rejected the " +
+                               kube::Label(pod, api::kLabelComponent) +
+                               " pod: " + created.error().message;
+  if (reason == kube::Reason::kNamespaceTerminating)
+    return Job{JobBlocked{Cause::kNamespaceDeleted, rejected}};
+  if (reason == kube::Reason::kForbidden || reason == kube::Reason::kInvalid) {
+    events_.Record(owner, runtime::EventType::kWarning, "PodRefused", "CreatePod", rejected);
+    return Job{JobBlocked{Cause::kRefused, rejected}};
+  }
+  if (reason != kube::Reason::kAlreadyExists) return created.error();
+  const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
+  // An earlier reconcile may have created the pod, and stopped before it wrote the status.
+  Job job = TRY(JobOf(kube::Uid(owner), existing));
+  if (job.exists()) return job;
+  if (!existing || IsOrphanedPod(*existing)) return Job{Terminating(pod)};
+  return Job{JobBlocked{Cause::kNameTaken, "pod " + kube::Name(pod) +
+                                               " already exists and does not belong to this " +
+                                               kube::Text(owner, "/kind") + "; delete it"}};
+}
+
+Status JobRunner::Delete(const Job& job) {
+  if (!job.exists() || kube::IsDeleting(job.pod)) return {};
+  const auto done =
+      live_.Delete(resources::kPods, kube::RefOf(job.pod), {.uid = kube::Uid(job.pod)});
+  // A conflict means that another pod has the name by now.
+  if (done.ok() || kube::IsNotFound(done.error()) || kube::IsConflict(done.error())) return {};
+  return done.error();
+}
+
+}  // namespace quorate::op::controllers::backup
