@@ -1,9 +1,9 @@
 #include "backup/codec/rate_limiter.h"
 
 #include <algorithm>
-#include <charconv>
-#include <map>
 #include <utility>
+
+#include "foundation/base/quantity.h"
 
 namespace quorate::backup::codec {
 namespace {
@@ -36,19 +36,12 @@ Status RateLimiter::Acquire(std::uint64_t bytes) {
 }
 
 Result<std::uint64_t> ParseQuantity(const std::string& text) {
-  static const std::map<std::string, double> kUnits = {
-      {"", 1},           {"k", 1e3},           {"M", 1e6},
-      {"G", 1e9},        {"T", 1e12},          {"Ki", 1024.0},
-      {"Mi", 1048576.0}, {"Gi", 1073741824.0}, {"Ti", 1099511627776.0}};
-  double number = 0;
-  const char* end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number, std::chars_format::fixed);
-  const auto unit = kUnits.find(std::string(parsed.ptr, end));
-  const double bytes = unit == kUnits.end() ? -1 : number * unit->second;
-  if (parsed.ec != std::errc() || !(bytes >= 0 && bytes < 1e18)) {
+  const auto bytes = quorate::ParseQuantity(text);
+  // Zero means no limit, so "10m" (a hundredth of a byte) must not be rounded down to it.
+  if (!bytes || (*bytes > 0 && *bytes < 1)) {
     return Error{Code::kInvalidArgument, "\"" + text + "\" is not a number of bytes such as 10Mi"};
   }
-  return static_cast<std::uint64_t>(bytes);
+  return static_cast<std::uint64_t>(*bytes);
 }
 
 }  // namespace quorate::backup::codec

@@ -1,20 +1,12 @@
 #include "backup/snapshot/archive_time.h"
 
-#include <array>
-#include <cstdio>
-
 #include "backup/objectstore/instant.h"
+#include "foundation/base/rfc3339.h"
 
 namespace quorate::backup::snapshot {
 
 std::string ToText(ArchiveTime time) {
-  std::string text = objectstore::FormatInstant(time);
-  const auto left = (time - std::chrono::floor<std::chrono::seconds>(time)).count();
-  if (left == 0) return text;
-  std::array<char, 8> decimals{};
-  const int size = std::snprintf(decimals.data(), decimals.size(), ".%03d", static_cast<int>(left));
-  text.insert(text.size() - 1, decimals.data(), static_cast<std::size_t>(size));
-  return text;
+  return FormatRfc3339(time, time == std::chrono::floor<std::chrono::seconds>(time) ? 0 : 3);
 }
 
 Result<ArchiveTime> ParseArchiveTime(std::string_view text) {
