@@ -563,6 +563,19 @@ spec:
                         format: date-time
                         description: >-
                           When the key disappeared from the Secret. Unset for the key that encrypts new backups.
+                query:  # cpp: optional
+                  title: StoreQueryStatus
+                  type: object
+                  description: Set while the operator refuses the request in the annotation quorate.dev/list.
+                  properties:
+                    id:
+                      type: string
+                      description: The value of that annotation.
+                      maxLength: 253
+                    refusal:
+                      type: string
+                      description: Why no pod answers the request.
+                      maxLength: 4096
                 conditions:
                   type: array
                   description: >-

@@ -146,6 +146,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   if (delay && ListingRequest(store).empty()) return Requeue{delay};
   const ReconcileThrottle::Timer lap(throttle_, ref);
   const api::BackupStoreStatus before = store.status;
+  store.status.query.reset();
   bool listing = false;
   bool checking = false;
   StoreSecrets secrets;
@@ -264,11 +265,12 @@ Result<bool> StoreController::List(api::EtcdBackupStore& store) {
     return true;
   }
   if (request.empty()) return false;
-  JobSpec spec = TRY(MakeSpec(store, name));
-  spec.command = {backup_contract::kCatalogCommand};
-  spec.deadline = kListingLifetime;
-  spec.annotations[kAnnotationList] = request;
-  job = TRY(runner_.StartPod(spec.owner, MakeJobPod(spec, store)));
+  const auto spec = MakeListingJob(TRY(MakeSpec(store, name)));
+  if (!spec.ok()) {
+    RefuseListing(events_, store, spec.error().message);
+    return false;
+  }
+  job = TRY(runner_.StartPod(spec->owner, MakeJobPod(*spec, store)));
   const auto* blocked = job.As<JobBlocked>();
   if (blocked == nullptr || blocked->cause == JobBlocked::Cause::kTerminating) return true;
   const bool refused = blocked->cause == JobBlocked::Cause::kRefused;

@@ -6,8 +6,10 @@
 // log and removes the annotation, and the operator deletes the pod. If the client is gone, the
 // operator removes the annotation itself.
 //
-// A refusal is a ListRefused event that names the request. The client cannot go by the store's
-// conditions, because they may be older than its request: Secrets are not watched.
+// With the annotation quorate.dev/query, a JSON array of words, the pod runs that command instead.
+//
+// A refusal is in status.query, and in a ListRefused event for older clients. The client cannot go
+// by the store's conditions, because they may be older than its request: Secrets are not watched.
 //
 // Thread: several workers, never two for one store.
 #pragma once
@@ -23,14 +25,19 @@
 namespace quorate::op::controllers::backup {
 
 inline constexpr const char* kAnnotationList = "quorate.dev/list";
+inline constexpr const char* kAnnotationQuery = "quorate.dev/query";
 inline constexpr std::chrono::minutes kListingLifetime{15};
 
 // The ID of the open request; empty if there is none.
 std::string ListingRequest(const api::EtcdBackupStore& store);
 
 // Tells the client of the open request, if there is one, why it gets no listing.
-void RefuseListing(runtime::EventRecorder& events, const api::EtcdBackupStore& store,
+void RefuseListing(runtime::EventRecorder& events, api::EtcdBackupStore& store,
                    const std::string& reason);
+
+// Completes `job`, which is from JobRunner::MakeSpec(), for the open request.
+// Errors: kInvalidArgument, if the query is not an allowed read-only command.
+Result<JobSpec> MakeListingJob(JobSpec job);
 
 // Removes the request from the store.
 Status WithdrawListing(kube::Client& live, const api::EtcdBackupStore& store);

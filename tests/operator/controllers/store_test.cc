@@ -106,6 +106,30 @@ TEST_F(StoreCheckTest, AListingIsRefusedIfItsPodIsRejected) {
   EXPECT_TRUE(NotesOf("ListRefused").ends_with("quota or policy, or the store's pod settings\n"));
 }
 
+TEST_F(StoreCheckTest, AQueryRunsOnlyReadingCommandsWithTheirOwnFlags) {
+  const auto refusal_of = [&](const std::string& query) {
+    RequestListing("1");
+    api_.Mutate(resources::kEtcdBackupStores, {"default", "s"}, [&](Json& store) {
+      store["metadata"]["annotations"]["quorate.dev/query"] = query;
+    });
+    Look();
+    const Json store = api_.Peek(resources::kEtcdBackupStores, {"default", "s"});
+    return kube::Text(store, "/status/query/id") + kube::Text(store, "/status/query/refusal");
+  };
+  for (const char* bad :
+       {"{", "[]", "[1]", R"(["delete","a"])", R"(["resolve","--store=dir:///x"])",
+        R"(["resolve","--time"])", R"(["resolve","--prefix=/"])", R"(["changes","--"])"}) {
+    EXPECT_TRUE(refusal_of(bad).starts_with("1annotation quorate.dev/query must")) << bad;
+    EXPECT_EQ(CommandOf("s-list"), "") << bad;
+  }
+  EXPECT_EQ(refusal_of(R"(["changes","default/a","--prefix=$(HOME)/"])"), "");
+  EXPECT_NE(CommandOf("s-list").find(R"("changes","default/a","--prefix=$$(HOME)/","--store=)"),
+            std::string::npos);
+  EXPECT_EQ(
+      kube::Label(api_.Peek(resources::kPods, {"default", "s-list"}), "quorate.dev/names-keys"),
+      "true");
+}
+
 // Makes every reconcile seem slow, as a busy API server does.
 class SlowClock final : public io::Clock {
  public:
