@@ -1984,6 +1984,12 @@ spec:
                       type: string
                       format: date-time
                       description: The latest time that the copy of the archive in the second store covers.
+                    accounts:
+                      type: string
+                      description: >-
+                        A copy of the annotation quorate.dev/accounts, which keeps a restore from bringing back deleted
+                        users and roles.
+                      maxLength: 32768
                 fullStore:
                   title: FullStoreStatus
                   type: object

@@ -92,6 +92,17 @@ Status Accounts::SetAuthEnabled(bool on) {
   return {};
 }
 
+Result<std::vector<std::string>> Accounts::List(AccountKind kind) {
+  if (kind == AccountKind::kUser) {
+    const auto all = TRY(etcd_.Call<etcdserverpb::AuthUserListResponse>(
+        etcdclient::kUserList, etcdserverpb::AuthUserListRequest()));
+    return std::vector<std::string>(all.users().begin(), all.users().end());
+  }
+  const auto all = TRY(etcd_.Call<etcdserverpb::AuthRoleListResponse>(
+      etcdclient::kRoleList, etcdserverpb::AuthRoleListRequest()));
+  return std::vector<std::string>(all.roles().begin(), all.roles().end());
+}
+
 Status Accounts::EnsureRole(const std::string& name, const Permissions& permissions) {
   etcdserverpb::AuthRoleGetRequest get;
   get.set_role(name);

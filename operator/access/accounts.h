@@ -12,6 +12,7 @@
 // Thread: one thread at a time.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ using Permissions = std::vector<authpb::Permission>;
 // merged.
 Permissions PermissionsOf(const api::RoleSpec& role);
 
+enum class AccountKind : std::uint8_t { kUser, kRole };
+
 struct Account {
   std::string name;
   std::vector<std::string> roles;
@@ -48,6 +51,8 @@ class Accounts {
   Result<std::string> Version();
   // To enable authentication, etcd requires a root user with the root role.
   Status SetAuthEnabled(bool on);
+
+  Result<std::vector<std::string>> List(AccountKind kind);
 
   Status EnsureRole(const std::string& name, const Permissions& permissions);
   Status RemoveRole(const std::string& name);

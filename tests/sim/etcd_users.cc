@@ -82,6 +82,10 @@ std::optional<Status> EtcdUsers::Serve(const std::string& caller, const etcdclie
     return Answer(Result<etcdserverpb::AuthStatusResponse>(state.auth_store.AuthStatus()),
                   response);
   }
+  if (name == "UserList")
+    return Answer<etcdserverpb::AuthUserListResponse>(state.auth_store.UserList(), response);
+  if (name == "RoleList")
+    return Answer<etcdserverpb::AuthRoleListResponse>(state.auth_store.RoleList(), response);
   if (name == "UserGet") {
     const auto& in = static_cast<const etcdserverpb::AuthUserGetRequest&>(request);
     return Answer(state.auth_store.UserGet(in.name()), response);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "foundation/base/etcd_errors.h"
+#include "operator/model/account_record.h"
 #include "operator/model/restore_record.h"
 #include "operator/pki/root_secret.h"
 
@@ -10,6 +11,8 @@ namespace quorate::op::observe {
 namespace {
 
 constexpr auto kConfirmationLife = std::chrono::minutes(1);
+// Hashing a password takes seconds on a member with little CPU.
+constexpr auto kLoginTimeout = std::chrono::seconds(15);
 
 std::string WhyAuthenticationIsOff(const api::EtcdCluster& cluster, const std::string& certificate,
                                    kube::Reader& reader) {
@@ -28,7 +31,7 @@ bool IsReady(const api::EtcdCluster& cluster) {
 
 // Why root cannot log in with the password in its Secret; "": it can.
 std::string RootLoginProblem(const api::EtcdCluster& cluster, etcdclient::Client& etcd,
-                             const etcdclient::CallOptions& options, kube::Reader& reader) {
+                             etcdclient::CallOptions options, kube::Reader& reader) {
   const auto root = pki::ReadRootSecret(reader, cluster);
   if (!root.ok()) return root.error().message;
   if (!root->problem.empty()) return root->problem;
@@ -37,6 +40,7 @@ std::string RootLoginProblem(const api::EtcdCluster& cluster, etcdclient::Client
   etcdserverpb::AuthenticateRequest request;
   request.set_name("root");
   request.set_password(root->password);
+  options.timeout = kLoginTimeout;
   const auto login =
       etcd.Call<etcdserverpb::AuthenticateResponse>(etcdclient::kAuthenticate, request, options);
   // etcd cannot give a password to a user that was created without one.
@@ -51,6 +55,9 @@ std::string AuthenticationCheck::Observe(const plan::Desired& desired, etcdclien
                                          const etcdclient::CallOptions& options,
                                          const std::string& certificate, kube::Reader& reader,
                                          plan::Time now) {
+  if (model::MayHaveDeletedAccounts(desired.cluster)) {
+    return "the operator is removing deleted users and roles from the restored data";
+  }
   if (!desired.spec().auth.enabled) {
     Forget(desired.uid());
     return "";

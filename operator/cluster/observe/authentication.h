@@ -2,6 +2,7 @@
 //
 // Restored data comes with authentication enabled and with root's old password. So before a cluster
 // becomes Ready with new data, root must also be able to log in with the password in its Secret.
+// The accounts that the operator had deleted must be gone again, too.
 //
 // An AuthStatus request writes an entry to the Raft log, so a positive result is cached for a
 // minute.

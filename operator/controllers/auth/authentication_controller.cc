@@ -9,6 +9,7 @@
 #include "operator/access/connection.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
+#include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/pki/secret_store.h"
 
 namespace quorate::op::controllers::auth {
@@ -60,16 +61,20 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
   // No requeue is needed: each of these states ends with a change to the EtcdCluster.
   if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) return Requeue{};
   const bool wanted = cluster->spec.auth.enabled;
-  const std::string fingerprint = MemberAccess::DataIdentityOf(*cluster) +
-                                  (wanted ? "/on " : "/off") +
+  // `kubectl replace` removes the annotation, and `kubectl apply` can bring back an old one.
+  const bool is_record_due = model::MayHaveDeletedAccounts(*cluster) ||
+                             (!cluster->status.backup.accounts.empty() &&
+                              !cluster->meta.annotations.contains(model::kAnnotationAccounts));
+  if (is_record_due) settled_.Forget(key);
+  const std::string fingerprint = model::DataIdOf(*cluster) + (wanted ? "/on " : "/off") +
                                   members_.AuthVersionOf(*cluster, Now());
   // Without authentication, neither the root Secret nor a change in etcd matters.
   const auto secrets = [&] {
     if (!wanted) return std::string();
     return secrets_.VersionOf(key, {{ref.ns, pki::RootSecretName(ref.name)}}, Now());
   };
-  const api::Duration interval =
-      wanted ? api::Duration(kAccessRetryInterval) : api::Duration(kAccessResyncInterval);
+  const api::Duration interval = wanted || is_record_due ? api::Duration(kAccessRetryInterval)
+                                                         : api::Duration(kAccessResyncInterval);
   if (const auto left = settled_.Remaining(key, fingerprint + secrets(), Now()); left.count() > 0) {
     return Requeue{std::min(left, interval)};
   }
@@ -94,6 +99,11 @@ Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& clust
   if (!is_on.ok()) return is_on.error().message;
   const std::string problem = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
                                                         : TRY(Disable(cluster, *is_on, admin));
+  const bool switched = problem.empty() && *is_on != cluster.spec.auth.enabled;
+  const auto record = ReviewAccounts(cluster, accounts, switched, Now());
+  if (record.ok()) TRY(WriteAccountRecord(live_, cluster, *record));
+  if (!record.ok() && problem.empty())
+    return "cannot check for deleted users and roles: " + record.error().message;
   if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return problem;
   return "spec.auth.enabled has no effect yet: " + problem;
 }

@@ -5,6 +5,7 @@
 // Secret <cluster>-root (pki/root_secret.h). The operator authenticates as root with its
 // certificate, and so do backup pods, which use the same one. If authentication is disabled by
 // hand, it is re-enabled within a minute. Authentication that the spec never enabled is left on.
+// After a restore, it removes the accounts that had been deleted (deleted_accounts.h).
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one cluster.

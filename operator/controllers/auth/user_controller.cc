@@ -9,6 +9,7 @@
 #include "operator/access/accounts.h"
 #include "operator/access/connection.h"
 #include "operator/api/access_validate.h"
+#include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/read_object.h"
 
@@ -189,6 +190,7 @@ Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
                  (secret.password ? "password" : "certificate"));
   const std::string accounts = members_.AuthVersionOf(cluster, Now());
   const bool is_known = passwords_.IsKnown(key, credential, accounts, Now());
+  TRY(ForgetDeletion(live_, cluster, access::AccountKind::kUser, api::NameInEtcd(user)));
   const auto missing = access::Accounts(etcd).EnsureUser(
       {.name = api::NameInEtcd(user), .roles = user.spec.roles, .password = secret.password},
       !is_known);
@@ -238,9 +240,12 @@ Result<Requeue> UserController::Remove(const api::EtcdUser& user) {
   if (!HasAccessFinalizer(user.meta)) return Requeue{};
   const bool wanted = user.spec.deletion_policy == api::UserDeletion::kRevoke;
   if (wanted && TRY(FindDuplicate(user)).empty()) {
+    bool removed = false;
     const std::string problem = TRY(members_.Remove(
         user.meta.namespace_name, user.spec.cluster_ref.name, [&](etcdclient::Client& etcd) {
-          return access::Accounts(etcd).RemoveUser(api::NameInEtcd(user));
+          Status gone = access::Accounts(etcd).RemoveUser(api::NameInEtcd(user));
+          removed = gone.ok();
+          return gone;
         }));
     if (!problem.empty()) {
       TRY(WriteReadiness(live_, events_, resources::kEtcdUsers, user, user,
@@ -249,6 +254,10 @@ Result<Requeue> UserController::Remove(const api::EtcdUser& user) {
                               ". To leave it there, set deletionPolicy: Retain"},
                          Now()));
       return Requeue{kAccessRetryInterval};
+    }
+    if (removed) {
+      TRY(RecordDeletion(live_, {user.meta.namespace_name, user.spec.cluster_ref.name},
+                         access::AccountKind::kUser, api::NameInEtcd(user), Now()));
     }
   }
   TRY(SetAccessFinalizer(live_, resources::kEtcdUsers, user.meta, false));

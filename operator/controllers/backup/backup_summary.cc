@@ -7,6 +7,7 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/model/abandoned_backups.h"
+#include "operator/model/account_record.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -74,6 +75,9 @@ void AddCopies(const std::vector<api::EtcdBackup>& backups, const std::string& s
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
                                        const api::EtcdCluster& cluster, bool scheduled) {
   status::BackupSummary summary;
+  if (const auto accounts = model::AccountRecordOf(cluster); accounts != model::AccountRecord{}) {
+    summary.last.accounts = model::FormatAccountRecord(accounts);
+  }
   summary.wanted = scheduled;
   summary.scheduled = scheduled && cluster.spec.replicas > 0;
   const api::EtcdBackup* last = nullptr;

@@ -1,0 +1,42 @@
+// AccountRecord: the users and roles that the operator has deleted, and when accounts last changed.
+//
+// A restore brings back the accounts of its backup, because the archive has only keys. So the
+// operator deletes these names again whenever the cluster gets other data, and takes a backup after
+// a change. The record is an annotation of the EtcdCluster. The status has a copy, because
+// `kubectl replace` removes annotations.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/api/etcd_cluster.h"
+
+namespace quorate::op::model {
+
+inline constexpr const char* kAnnotationAccounts = "quorate.dev/accounts";
+
+struct AccountRecord {
+  std::vector<std::string> deleted_users{};  // oldest first
+  std::vector<std::string> deleted_roles{};
+  std::string data{};     // the DataIdOf() in which they are known to be absent
+  std::string version{};  // of the accounts in that data; empty while authentication is off
+  std::optional<api::Time> changed{};
+
+  bool has_deletions() const { return !deleted_users.empty() || !deleted_roles.empty(); }
+  bool operator==(const AccountRecord&) const = default;
+};
+
+// Reads the copy if the annotation is missing or damaged.
+AccountRecord AccountRecordOf(const api::EtcdCluster& cluster);
+// Leaves out the oldest names beyond 32 KiB.
+std::string FormatAccountRecord(AccountRecord record);
+
+// Changes with every restore, undo, recovery and re-creation.
+std::string DataIdOf(const api::EtcdCluster& cluster);
+// Whether the operator has yet to remove the deleted accounts from the cluster's current data.
+bool MayHaveDeletedAccounts(const api::EtcdCluster& cluster);
+
+}  // namespace quorate::op::model
