@@ -1990,6 +1990,24 @@ spec:
                         A copy of the annotation quorate.dev/accounts, which keeps a restore from bringing back deleted
                         users and roles.
                       maxLength: 32768
+                    verifiedUntil:
+                      type: string
+                      format: date-time
+                      description: The last test restore had every write up to this time.
+                    restoreSeconds:
+                      type: integer
+                      format: int64
+                      description: How long its download and restore took, rounded up.
+                    newestRestorableTime:
+                      type: string
+                      format: date-time
+                      description: >-
+                        Every write up to this time can be restored, from the archive or from the newest usable backup.
+                    archiveCurrent:
+                      type: boolean
+                      description: >-
+                        Whether the archive is keeping up with the cluster. The times and the revision of the archive in
+                        this status are then refreshed only every ten minutes.
                 fullStore:
                   title: FullStoreStatus
                   type: object

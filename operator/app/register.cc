@@ -1,11 +1,17 @@
 #include "operator/app/register.h"
 
 #include <algorithm>
+#include <map>
+#include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "foundation/base/json_text.h"
+#include "foundation/base/mutex.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/listing.h"
 
 namespace quorate::op::app {
@@ -66,6 +72,38 @@ ControlLoops::Map NamedBy(kube::Reader& reader, const kube::Resource& resource,
       if (kube::Text(*one, pointer) != kube::Name(object) || !waits(*one)) continue;
       refs.push_back(kube::RefOf(*one));
     }
+    return refs;
+  };
+}
+
+// All EtcdBackups of a store whose spec or keys have changed. Its status also changes with every
+// backup, which does not concern the others.
+ControlLoops::Map BackupsOfChangedStore(kube::Reader& reader) {
+  struct Seen {
+    Mutex mutex;
+    std::map<ObjectRef, std::string> stores QUORATE_GUARDED_BY(mutex);
+  };
+  return [all = NamedBy(reader, resources::kEtcdBackups, "/spec/storeRef/name"),
+          seen = std::make_shared<Seen>()](const Json& store) {
+    std::string state = kube::Uid(store);
+    for (const char* pointer : {"/metadata/generation", "/status/keys"}) {
+      if (const Json* part = kube::Find(store, pointer)) state += DumpJson(*part);
+    }
+    Seen& known = *seen;
+    const MutexLock lock(known.mutex);
+    const bool is_same = std::exchange(known.stores[kube::RefOf(store)], state) == state;
+    return is_same ? std::vector<ObjectRef>() : all(store);
+  };
+}
+
+// Every EtcdBackup in the namespace of an EtcdRestore that has found damage.
+ControlLoops::Map BackupsBesideDamage(kube::Reader& reader) {
+  return [&reader](const Json& restore) {
+    std::vector<ObjectRef> refs;
+    if (!controllers::backup::HasFailedForDamage(restore)) return refs;
+    const auto backups = reader.List(resources::kEtcdBackups, kube::Namespace(restore), "");
+    if (!backups.ok()) return refs;
+    for (const kube::ObjectPtr& backup : *backups) refs.push_back(kube::RefOf(*backup));
     return refs;
   };
 }
@@ -274,6 +312,10 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
               NamedBy(cached, resources::kEtcdBackups, "/spec/storeRef/name", IsUnfinished));
   loops.Watch(resources::kEtcdBackupStores, "", backup,
               NamedBy(cached, resources::kEtcdBackups, "/spec/copyStoreRef/name", IsUnfinished));
+  // These withdraw or renew a verification.
+  loops.Watch(resources::kEtcdBackupStores, "", backup, BackupsOfChangedStore(cached));
+  loops.Watch(resources::kEtcdRestores, "", backup, BackupsBesideDamage(cached));
+  loops.Watch(resources::kEtcdClusters, "", backup, Named("/status/backup/lastVerifiedName"));
 
   loops.Watch(resources::kEtcdBackupStores, "", store, Itself);
   loops.Watch(resources::kEtcdBackupSchedules, "", schedule, Itself);

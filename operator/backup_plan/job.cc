@@ -1,8 +1,10 @@
 #include "operator/backup_plan/job.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::op::backup_plan {
@@ -60,6 +62,12 @@ RunReport ParseReport(std::string_view text) {
   report.content_hash = string(contract::kContentHashField);
   report.timeline = string(contract::kTimelineField);
   report.earlier_cluster_backup = string(contract::kEarlierClusterBackupField);
+  const auto decimal = [&](const char* key) { return api::Quantity{string(key)}.Units(); };
+  report.newer_revision = decimal(contract::kNewerRevisionField).value_or(0);
+  report.newer_time = api::ParseTime(string(contract::kNewerTimeField));
+  report.restored_until = api::ParseTime(string(contract::kRestoredUntilField));
+  if (const auto seconds = decimal(contract::kRestoreSecondsField))
+    report.restore_seconds = std::max<std::int64_t>(*seconds, 1);
   report.reason = string(contract::kReasonField);
   report.message = string(contract::kMessageField);
   report.good = !report.location.empty() && report.revision > 0 && report.reason.empty();

@@ -80,7 +80,11 @@ struct RunReport {
   std::string content_hash;            // of the keys that a verification has restored; as above
   std::string timeline;                // as above
   std::string earlier_cluster_backup;  // see api::BackupStatus; as above
-  std::string reason;                  // only if the run failed
+  std::int64_t newer_revision = 0;     // the newest restore point of that earlier cluster
+  std::optional<Time> newer_time;
+  std::optional<Time> restored_until;
+  std::int64_t restore_seconds = 0;  // rounded up; 0: not reported
+  std::string reason;                // only if the run failed
   std::string message;
   std::optional<Time> finished;  // set by ReportOf()
 };

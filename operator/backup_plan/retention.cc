@@ -92,6 +92,8 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
                                 const std::vector<api::EtcdBackup>& runs,
                                 const schedule::TimeZone& zone, Time now) {
   if (!IsAvailable(cluster)) return {};
+  const auto& verification = schedule.spec.verification;
+  const bool verifying = verification && verification->mode == api::VerifyMode::kRestore;
   std::vector<Backup> good;
   std::vector<Backup> failed;
   const std::optional<Time> served = LastDueTime(runs);
@@ -110,6 +112,9 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
                       run.spec.deletion_policy == api::Reclaim::kDelete;
     if (!ours) continue;
     good.push_back(ToRetentionBackup(run));
+    // Without test restores, a backup that counts as damaged would never expire.
+    if (run.status.obstacle)
+      good.back().verification = verifying ? Verification::kDamaged : Backup{}.verification;
     const bool current = IsOnTimeline(run, cluster, timeline);
     good.back().era = EraOf(run, incarnation, recovered) + (current ? eras : 0);
     // Revisions of different timelines cannot be compared, so among the older ones only the time
@@ -117,8 +122,6 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     const bool before_recovery = recovered && run.status.completion_time < recovered;
     if (!current || before_recovery) good.back().revision = 0;
   }
-  const auto& verification = schedule.spec.verification;
-  const bool verifying = verification && verification->mode == api::VerifyMode::kRestore;
   std::vector<ExpiredRun> out;
   for (std::string& name :
        Expired(schedule.spec.retention, std::move(good), zone, now, verifying)) {

@@ -49,6 +49,8 @@ void Complete(const RunReport& report, api::BackupStatus& status) {
   status.server_version = report.server_version;
   if (!report.timeline.empty()) status.timeline = report.timeline;
   status.earlier_cluster_backup = report.earlier_cluster_backup;
+  status.earlier_cluster_revision = report.newer_revision;
+  status.earlier_cluster_time = report.newer_time;
   status.reason = "Completed";
 }
 

@@ -118,7 +118,7 @@ std::optional<Time> LastDueTime(const Runs& runs) {
 std::optional<bool> VerificationResultOf(const api::EtcdBackup& backup) {
   const auto& verification = backup.status.verification;
   if (!verification) return std::nullopt;
-  if (verification->phase == api::VerificationPhase::kPassed) return true;
+  if (verification->phase == api::VerificationPhase::kPassed) return !backup.status.obstacle;
   if (verification->phase == api::VerificationPhase::kFailed) return false;
   return std::nullopt;
 }

@@ -43,6 +43,8 @@ VerificationStatus StatusOf(VerifyMode mode, const Attempts& job, const JobState
   if (status.phase != VerificationPhase::kPassed || !report) return status;
   status.hash = report->hash;
   status.content_hash = report->content_hash;
+  status.restored_until = report->restored_until;
+  status.restore_seconds = report->restore_seconds;
   if (mode == VerifyMode::kChecksum) {
     status.reason = "ChecksumsMatch";
     status.message = "the backup's checksums match";
@@ -59,7 +61,7 @@ VerificationStatus StatusOf(VerifyMode mode, const Attempts& job, const JobState
 }  // namespace
 
 VerificationDecision DecideVerification(const RunInput& input) {
-  const VerifyMode requested = input.backup.spec.verify;
+  const VerifyMode requested = RequestedMode(input.backup);
   const auto& before = input.backup.status.verification;
   if (Satisfies(before, requested)) return {CleanUpAction(input), "", before, {}};
   if (requested == VerifyMode::kNone) return {CleanUpAction(input), "", std::nullopt, {}};
@@ -74,8 +76,12 @@ VerificationDecision DecideVerification(const RunInput& input) {
   return {step.action, step.pod, StatusOf(requested, step.status, input.pod), step.look_again};
 }
 
+VerifyMode RequestedMode(const api::EtcdBackup& backup) {
+  return backup.status.damage_reported_time ? VerifyMode::kRestore : backup.spec.verify;
+}
+
 bool IsVerificationFinished(const api::EtcdBackup& backup) {
-  return Satisfies(backup.status.verification, backup.spec.verify);
+  return Satisfies(backup.status.verification, RequestedMode(backup));
 }
 
 std::string VerificationPodName(const api::EtcdBackup& backup) {
@@ -85,8 +91,8 @@ std::string VerificationPodName(const api::EtcdBackup& backup) {
 
 std::int64_t ScratchBytes(const api::EtcdBackup& backup) {
   const std::int64_t snapshot = backup.status.size_bytes;
-  return backup.spec.verify == VerifyMode::kRestore ? DiskBytesToRestore(snapshot)
-                                                    : kWalAndMarginBytes + snapshot;
+  return RequestedMode(backup) == VerifyMode::kRestore ? DiskBytesToRestore(snapshot)
+                                                       : kWalAndMarginBytes + snapshot;
 }
 
 std::int64_t DiskBytesToRestore(std::int64_t snapshot_bytes) {

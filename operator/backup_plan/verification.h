@@ -22,6 +22,9 @@ using VerificationDecision = JobDecision<std::optional<api::VerificationStatus>>
 // REQUIRES: the backup is completed.
 VerificationDecision DecideVerification(const RunInput& input);
 
+// spec.verify, or Restore once a restore has reported damage.
+api::VerifyMode RequestedMode(const api::EtcdBackup& backup);
+
 // Whether the backup is verified as spec.verify requests, was found damaged, or needs no
 // verification.
 bool IsVerificationFinished(const api::EtcdBackup& backup);

@@ -141,6 +141,12 @@ struct Metrics::Impl {
   Family<Gauge>& backup_failures =
       MakeGauge(registry, "quorate_operator_backup_failures",
                 "Number of failed backups of a cluster since its latest successful backup");
+  Family<Gauge>& restorable = MakeGauge(
+      registry, "quorate_operator_backup_newest_restorable_timestamp_seconds",
+      "Time up to which every write of a cluster can be restored, in seconds since the Unix epoch");
+  Family<Gauge>& restore_duration =
+      MakeGauge(registry, "quorate_operator_backup_restore_duration_seconds",
+                "Duration of a cluster's latest test restore in seconds");
   Family<Gauge>& recoverable =
       MakeGauge(registry, "quorate_operator_archive_latest_recoverable_timestamp_seconds",
                 "Latest restore point in a cluster's archive, in seconds since the Unix epoch");
@@ -242,6 +248,8 @@ void Metrics::ClusterBackups(std::string_view ns, std::string_view name,
       success ? std::optional<double>(figures.last_success_bytes) : std::nullopt);
   set(impl_->backup_verified, figures.last_verified_unix_seconds);
   set(impl_->backup_failures, figures.failures);
+  set(impl_->restorable, figures.restorable_unix_seconds);
+  set(impl_->restore_duration, figures.restore_seconds);
   set(impl_->recoverable, figures.recoverable_unix_seconds);
 }
 

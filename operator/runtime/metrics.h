@@ -34,7 +34,9 @@ struct BackupFigures {
   std::optional<double> last_verified_unix_seconds;
   std::optional<double> failures;  // since the last success; absent: no backups are asked for
   std::optional<double>
-      recoverable_unix_seconds;  // how far the archive goes; absent: there is none
+      recoverable_unix_seconds;                   // how far the archive goes; absent: there is none
+  std::optional<double> restorable_unix_seconds;  // of the newest restorable write
+  std::optional<double> restore_seconds;          // as the last test restore measured
 };
 
 class Metrics {

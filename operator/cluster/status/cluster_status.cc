@@ -383,6 +383,16 @@ void SetServing(const View& view, const plan::Plan& plan, const Findings& found,
 }
 
 void SetBackup(const BackupSummary& backups, Conditions& out) {
+  if (backups.earlier_cluster.empty()) {
+    out.Remove("EarlierClusterFound");
+  } else {
+    out.Set("EarlierClusterFound", true, "BackupsOfEarlierCluster", backups.earlier_cluster);
+  }
+  if (backups.missing_key.empty()) {
+    out.Remove("BackupKeyMissing");
+  } else {
+    out.Set("BackupKeyMissing", true, "KeyReplaced", backups.missing_key);
+  }
   if (!backups.wanted) return out.Remove("BackupHealthy");
   if (!backups.problem.empty())
     return out.Set("BackupHealthy", false, backups.reason, backups.problem);

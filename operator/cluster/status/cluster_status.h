@@ -40,6 +40,10 @@ struct BackupSummary {
   std::int64_t stored_bytes = 0;         // size of the last good backup, as stored
   std::int64_t failures = 0;             // since then
   bool scheduled = false;                // whether a schedule makes backups now
+  bool archive_damaged = false;          // a test restore could not replay the archive
+  // The messages of the conditions EarlierClusterFound and BackupKeyMissing; "": they do not hold.
+  std::string earlier_cluster{};
+  std::string missing_key{};
 };
 
 // `task` is the cluster's running restart or replace task; nullptr: there is none.

@@ -5,6 +5,7 @@
 #include "backup/contract/contract.h"
 #include "foundation/base/check.h"
 #include "foundation/base/json_text.h"
+#include "operator/backup_plan/restorable.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/model/restore_record.h"
@@ -24,6 +25,7 @@ constexpr std::chrono::minutes kArchiveLagMax{5};
 // The same, by the archiver's own clock, while it reports an error or revisions that it lacks.
 constexpr std::chrono::seconds kArchiveKnownLagMax{30};
 constexpr std::chrono::minutes kClockAheadMax{1};  // of the node that the archive runs on
+constexpr std::chrono::minutes kCurrentLagMax{2};  // allows for the time between two polls
 constexpr std::chrono::minutes kWrittenMaxAge{10};
 constexpr std::chrono::minutes kCopyLagMax{15};  // while the second store has a problem
 
@@ -43,8 +45,8 @@ const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
     const api::BackupStatus& status = backup.status;
     // A new timeline may use the revisions of the one before it again.
     if (branched && status.completion_time < branched) continue;
-    const bool usable = status.phase == api::BackupPhase::kCompleted && !backup.meta.deleted &&
-                        status.cluster_uid == cluster.meta.uid && status.completion_time &&
+    const bool usable = backup_plan::IsRestorable(backup) &&
+                        status.cluster_uid == cluster.meta.uid &&
                         (status.cluster_id == id || status.cluster_id.empty() || id.empty()) &&
                         is_there(backup) && status.revision + 1 >= first_revision;
     if (usable && (first == nullptr || status.revision < first->status.revision)) first = &backup;
@@ -215,6 +217,13 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.first.reset();
     summary.latest.reset();
   }
+  if (!kube::Text(report, contract::Pointer(contract::kProblemField)).empty()) return summary;
+  summary.starting = !HadTimeToStart(*pod, now) &&
+                     now - before.first_recoverable_time.value_or(now) <= kArchiveLagMax;
+  const api::Duration interval = cluster.spec.archive->interval;
+  summary.current = has_base && summary.latest &&
+                    now - *summary.latest <= kCurrentLagMax + interval &&
+                    !ReportsLag(report, interval);
   return summary;
 }
 
@@ -229,6 +238,10 @@ void KeepRecentStatus(const api::LastBackupStatus& written, api::LastBackupStatu
   const bool same = written.first_recoverable_time == current.first_recoverable_time;
   if (!same || !before || !now || *now < *before || *now - *before >= kWrittenMaxAge) return;
   if (current.archived_revision < written.archived_revision) return;
+  if (current.archive_current != written.archive_current) return;
+  if (current.newest_restorable_time == now && written.newest_restorable_time >= before) {
+    current.newest_restorable_time = written.newest_restorable_time;
+  }
   current.latest_recoverable_time = before;
   current.archived_revision = written.archived_revision;
 }
@@ -239,12 +252,22 @@ void AddArchive(const ArchiveSummary& archive, status::BackupSummary& backups) {
   backups.last.latest_recoverable_time = archive.latest;
   backups.last.archived_revision = archive.revision;
   backups.last.latest_copied_time = archive.copied;
+  // The archiver does not read its segments back, so it knows nothing of damage.
+  if (backups.archive_damaged) {
+    backups.last.first_recoverable_time.reset();
+    backups.last.latest_recoverable_time.reset();
+  } else {
+    backups.last.archive_current = archive.current;
+    backups.last.newest_restorable_time =
+        std::max(backups.last.newest_restorable_time, archive.latest);
+  }
   if (!backups.problem.empty()) return;
   if (!archive.blocker.empty()) {
     backups.reason = kArchiveBlocked;
     backups.problem = archive.blocker;
     return;
   }
+  if (archive.starting) return;
   // While the archive starts and gets its first backup, the condition says that there is none.
   if (archive.first || archive.overdue || !backups.last.last_successful_name.empty()) {
     backups.problem = archive.problem;

@@ -27,10 +27,12 @@ struct ArchiveSummary {
   bool needs_base_backup = false;  // no backup leads into the archive of the current timeline
   // The latest restore point in the second store, if there is one.
   std::optional<api::Time> copied;
-  std::string problem;   // a sentence; empty if the archive is healthy
-  bool ahead = false;    // the times of the archive are in the future, because a clock was wrong
-  bool overdue = false;  // the pod has had enough time to start, but has not stored anything
-  std::string blocker;   // ArchiveReports::BlockerOf(); SummarizeArchive() leaves it empty
+  std::string problem;    // a sentence; empty if the archive is healthy
+  bool ahead = false;     // the times of the archive are in the future, because a clock was wrong
+  bool overdue = false;   // the pod has had enough time to start, but has not stored anything
+  bool starting = false;  // it is new, and has met no error while it gets its first base backup
+  bool current = false;   // it keeps up with the cluster
+  std::string blocker;    // ArchiveReports::BlockerOf(); SummarizeArchive() leaves it empty
 };
 
 // `pod` is the archive pod, or null if there is none. REQUIRES: cluster.spec.archive is set.

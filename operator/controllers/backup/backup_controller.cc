@@ -11,6 +11,8 @@
 #include "operator/api/validate.h"
 #include "operator/backup_plan/verification.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/kstatus.h"
@@ -79,13 +81,7 @@ std::string TroubleOf(const api::EtcdCluster& cluster) {
 // A new, empty cluster looks healthy, although its manifests were meant to bring back the old one.
 void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster& cluster,
                           const api::EtcdBackup& backup, const api::BackupStatus& status) {
-  const std::string& store = backup.spec.store_ref.name;
-  const std::string note =
-      "EtcdBackupStore " + store + " has backups of an earlier cluster named " + cluster.meta.name +
-      ", and this cluster does not have its data. To get the data back, create an EtcdRestore with "
-      "source.storeRef.name " +
-      store + " and source.path " + status.earlier_cluster_backup +
-      ". Otherwise delete those backups with quoratectl backup delete";
+  const std::string note = DescribeEarlierCluster(backup.spec, status);
   for (const Json& object : {api::ToJson(cluster), api::ToJson(backup)}) {
     events.Record(object, EventType::kWarning, "EarlierClusterFound", "Backup", note);
   }
@@ -96,6 +92,7 @@ void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster
 struct BackupController::Sources {
   std::optional<api::EtcdCluster> cluster;
   std::optional<api::EtcdBackupStore> store;
+  api::StoreSettings settings;
   std::string missing;  // sentence; empty: cluster and store exist and can be used
 };
 
@@ -136,8 +133,11 @@ Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
   if (!is_old || !claimed || status.observed_generation != backup->meta.generation) return false;
   if (!IsOutcomeRecorded(api::ToJson(*backup))) return false;
   if (status.phase == BackupPhase::kFailed) return true;
-  return status.phase == BackupPhase::kCompleted && backup_plan::IsVerificationFinished(*backup) &&
-         backup_plan::IsCopyFinished(*backup);
+  if (!backup_plan::IsVerificationFinished(*backup) || !backup_plan::IsCopyFinished(*backup))
+    return false;
+  const auto facts = TRY(ReadRestorableFacts(cached_, *backup));
+  return status.phase == BackupPhase::kCompleted && !facts.renew_after &&
+         !backup_plan::IsRenewing(*backup) && backup_plan::Reassess(*backup, facts) == status;
 }
 
 Result<Requeue> BackupController::Run(const api::EtcdBackup& backup) {
@@ -168,6 +168,7 @@ Result<Requeue> BackupController::Run(const api::EtcdBackup& backup) {
   api::BackupStatus status =
       TRY(BackupJobs::Advance(input, std::move(last), backup_plan::DecideRun, start, work));
   if (started && sources.cluster) {
+    status.stored_with = sources.settings;
     status.cluster_uid = sources.cluster->meta.uid;
     status.timeline = model::CurrentTimelineId(*sources.cluster);
   }
@@ -201,6 +202,7 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   }
   UsableStore found = TRY(FindStore(live_, cached_, {ns, backup.spec.store_ref.name}));
   sources.store = std::move(found.store);
+  sources.settings = std::move(found.settings);
   // A person has to mend the store. The cluster may become ready by itself.
   if (!found.problem.empty()) sources.missing = std::move(found.problem);
   return sources;

@@ -1,12 +1,14 @@
 #include "operator/controllers/backup/backup_jobs.h"
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/pod_shape.h"
 #include "operator/backup_plan/verification.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
@@ -17,6 +19,10 @@ namespace {
 using api::BackupPhase;
 using api::VerificationPhase;
 using runtime::EventType;
+
+// On a verification pod: the reason of the backup's status.obstacle when the pod was created.
+constexpr const char* kAnnotationObstacle = "quorate.dev/obstacle";
+constexpr std::chrono::seconds kReplayDeadline = std::chrono::hours(6);
 
 api::ConditionStatus ConditionOfJob(bool succeeded, bool failed) {
   if (succeeded) return api::ConditionStatus::kTrue;
@@ -98,21 +104,58 @@ Result<Job> BackupJobs::Find(const api::EtcdBackup& backup, const std::string& n
                             std::string(api::kLabelBackup) + "=" + backup.meta.name);
 }
 
+Result<Job> BackupJobs::StartVerification(const api::EtcdBackup& backup, const std::string& name,
+                                          bool with_archive) {
+  JobSpec spec = TRY(MakeSpec(backup, name));
+  spec.command = {backup_contract::kVerifyCommand, backup.status.location};
+  spec.scratch_bytes = backup_plan::ScratchBytes(backup);
+  if (backup_plan::RequestedMode(backup) == api::VerifyMode::kChecksum) {
+    spec.command.push_back(backup_contract::Argument(backup_contract::kChecksumOnlyFlag));
+  }
+  if (with_archive) {
+    spec.command.push_back(backup_contract::Argument(backup_contract::kNewestFlag));
+    spec.deadline = std::max(spec.deadline, kReplayDeadline);
+    // What the archive adds is not known, so the space doubles while the pod runs out of it.
+    const auto& last = backup.status.renewal;
+    if (last && (last->reason == backup_plan::kReasonPodFailed ||
+                 last->reason == backup_contract::kReasonDiskFull)) {
+      spec.scratch_bytes <<= std::clamp(last->attempt, 0, 4);
+    }
+  }
+  if (const auto& obstacle = backup.status.obstacle)
+    spec.annotations[kAnnotationObstacle] = obstacle->reason;
+  return runner_.Start(spec, backup.spec.store_ref.name);
+}
+
 Status BackupJobs::Verify(const api::EtcdBackup& backup, api::Time now, api::BackupStatus& status,
                           PendingWork& work) {
-  const auto start = [&](const std::string& name) -> Result<Job> {
-    JobSpec spec = TRY(MakeSpec(backup, name));
-    spec.command = {backup_contract::kVerifyCommand, backup.status.location};
-    spec.scratch_bytes = backup_plan::ScratchBytes(backup);
-    if (backup.spec.verify == api::VerifyMode::kChecksum) {
-      spec.command.push_back(backup_contract::Argument(backup_contract::kChecksumOnlyFlag));
-    }
-    return runner_.Start(spec, backup.spec.store_ref.name);
+  const backup_plan::RestorableFacts facts = TRY(ReadRestorableFacts(cached_, backup));
+  api::EtcdBackup next = backup;
+  next.status = backup_plan::Reassess(backup, facts);
+  next.status.observed_generation = status.observed_generation;
+  next.status.conditions = status.conditions;
+
+  const bool was_finished = backup_plan::IsVerificationFinished(next);
+  const Job last = TRY(Find(next, backup_plan::VerificationPodName(next), was_finished));
+  const auto verify = [&](const std::string& name) { return StartVerification(next, name, false); };
+  const auto result =
+      TRY(Advance({next, {}, "", now}, last, backup_plan::DecideVerification, verify, work));
+  next.status.verification = result;
+  const bool passed = !was_finished && result && result->phase == VerificationPhase::kPassed;
+  if (passed && facts.store && !kube::Annotation(last.pod, kAnnotationObstacle).empty()) {
+    next.status.stored_with = facts.settings;  // for example, the data has moved with the store
+    next.status.obstacle.reset();
+  }
+
+  const Job renewal =
+      TRY(Find(next, backup_plan::RenewalPodName(next), !backup_plan::IsRenewing(next)));
+  const auto decide = [&](const backup_plan::RunInput& input) {
+    return backup_plan::DecideRenewal(input, facts);
   };
-  Job last = TRY(Find(backup, backup_plan::VerificationPodName(backup),
-                      backup_plan::IsVerificationFinished(backup)));
-  status.verification = TRY(Advance({backup, {}, "", now}, std::move(last),
-                                    backup_plan::DecideVerification, start, work));
+  const auto renew = [&](const std::string& name) {
+    return StartVerification(next, name, facts.with_archive);
+  };
+  status = TRY(Advance({next, {}, "", now}, renewal, decide, renew, work));
   SetVerified(status, backup.meta.generation, now);
   return {};
 }
@@ -165,6 +208,10 @@ void BackupJobs::Announce(const api::EtcdBackup& backup, const api::BackupStatus
     } else if (before.phase != after->phase) {
       events_.Record(object, EventType::kNormal, "BackupVerified", "Verify", after->message);
     }
+  }
+  if (const auto& after = status.renewal; after && after->phase != BackupPhase::kCompleted) {
+    AnnounceFailure(events_, object, "Verify", "RenewalFailed", "VerificationAttemptFailed",
+                    backup.status.renewal.value_or(api::RenewalStatus{}), *after);
   }
   if (const auto& after = status.copy; after && backup.spec.copy_store_ref) {
     const auto before = backup.status.copy.value_or(api::CopyStatus{});

@@ -1,6 +1,6 @@
 // BackupJobs: runs the retried jobs of an EtcdBackup, as operator/backup_plan decides.
 //
-//   quoratectl backup verify LOCATION [--checksum-only] --store=...
+//   quoratectl backup verify LOCATION [--checksum-only | --newest] --store=...
 //   quoratectl backup copy LOCATION --store=... --to=...
 //
 // Ownership: borrows everything.
@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/run.h"
 #include "operator/controllers/backup/job_runner.h"
 
@@ -72,6 +73,9 @@ class BackupJobs {
   void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
 
  private:
+  Result<Job> StartVerification(const api::EtcdBackup& backup, const std::string& name,
+                                bool with_archive);
+
   kube::Client& live_;
   kube::Reader& cached_;
   runtime::EventRecorder& events_;

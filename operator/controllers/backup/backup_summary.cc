@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "backup/contract/contract.h"
 #include "operator/api/cluster_identity.h"
+#include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/kube/find_object.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -70,6 +74,45 @@ void AddCopies(const std::vector<api::EtcdBackup>& backups, const std::string& s
   summary.message = "the copy of backup " + failed->meta.name + " failed: " + copy.message;
 }
 
+// How many attempts of a renewal may fail before that is reported.
+constexpr std::int32_t kQuietRenewals = 4;
+
+// Adds what the newest backup that has passed a test restore says.
+void AddTestRestore(const api::EtcdBackup& backup, status::BackupSummary& summary) {
+  const auto result = backup.status.verification.value_or(api::VerificationStatus{});
+  summary.last.last_verified_name = backup.meta.name;
+  summary.last.last_verified_time = result.time;
+  summary.last.verified_until = result.restored_until;
+  summary.last.restore_seconds = result.restore_seconds;
+  const auto& renewal = backup.status.renewal;
+  if (!renewal) return;
+  summary.archive_damaged = !renewal->archive_problem.empty();
+  if (!summary.problem.empty()) return;
+  if (summary.archive_damaged) {
+    summary.reason = "ArchiveNotRestorable";
+    summary.problem = "the archive cannot be replayed after backup " + backup.meta.name + ": " +
+                      renewal->archive_problem;
+  } else if (backup_plan::IsRenewing(backup) && renewal->attempt > kQuietRenewals) {
+    summary.reason = "VerificationWaits";
+    summary.problem = "the test restore of backup " + backup.meta.name +
+                      " cannot be repeated: " + renewal->reason + "; see its events";
+  }
+}
+
+// Why the backup, which may be null, cannot be restored; "": nothing is known.
+std::string WhyUnrestorable(const api::EtcdBackup* backup) {
+  if (backup == nullptr) return "";
+  const api::BackupStatus& status = backup->status;
+  const std::string name = "backup " + backup->meta.name;
+  if (status.obstacle) return name + " cannot be restored: " + status.obstacle->message;
+  const auto result = backup_plan::VerificationResultOf(*backup);
+  if (result == false && status.verification)
+    return name + " cannot be restored: " + status.verification->message;
+  const bool is_doubted =
+      status.verification && !result && (status.damage_reported_time || status.renewal);
+  return is_doubted ? "a restore from " + name + " has failed, so it is being verified again" : "";
+}
+
 }  // namespace
 
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
@@ -95,8 +138,13 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
     if (good && IsLater(backup, last_done)) last_done = &backup;
     if (given_up.Has(backup)) continue;
     if (good && IsLater(backup, last_good)) last_good = &backup;
-    if (backup_plan::VerificationResultOf(backup) && IsLater(backup, last_proof))
-      last_proof = &backup;
+    if (backup_plan::IsRestorable(backup)) {
+      summary.last.newest_restorable_time =
+          std::max(summary.last.newest_restorable_time, backup.status.start_time);
+    }
+    const bool has_result =
+        backup_plan::VerificationResultOf(backup).has_value() || backup.status.renewal.has_value();
+    if (has_result && IsLater(backup, last_proof)) last_proof = &backup;
     if (backup_plan::PassedTestRestore(backup) && IsLater(backup, last_restored))
       last_restored = &backup;
   }
@@ -105,23 +153,58 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
     summary.last.last_successful_time = last_good->status.completion_time;
     summary.last.last_successful_revision = last_good->status.revision;
     summary.stored_bytes = last_good->status.stored_bytes;
-  }
-  if (last_restored != nullptr) {
-    summary.last.last_verified_name = last_restored->meta.name;
-    summary.last.last_verified_time = last_restored->status.verification->time;
+    if (last_good->status.completion_time > model::BranchTimeOf(cluster)) {
+      summary.earlier_cluster = DescribeEarlierCluster(last_good->spec, last_good->status);
+    }
   }
   if (last != nullptr && last != last_done) {
     summary.problem = "backup " + last->meta.name + " failed: " + last->status.message;
-  } else if (last_proof != nullptr && backup_plan::VerificationResultOf(*last_proof) == false) {
-    summary.reason = "VerificationFailed";
-    summary.problem = "backup " + last_proof->meta.name +
-                      " cannot be restored: " + last_proof->status.verification->message;
   }
+  for (const api::EtcdBackup* backup : {last_good, last_proof}) {
+    if (!summary.problem.empty()) break;
+    summary.problem = WhyUnrestorable(backup);
+    if (!summary.problem.empty()) summary.reason = "VerificationFailed";
+  }
+  if (last_restored != nullptr) AddTestRestore(*last_restored, summary);
   summary.failures = std::ranges::count_if(backups, [&](const api::EtcdBackup& backup) {
     return IsOf(backup, cluster) && Finished(backup) &&
            backup.status.phase == api::BackupPhase::kFailed && IsLater(backup, last_done);
   });
   return summary;
+}
+
+Result<std::string> FindMissingKey(kube::Reader& cached, const api::EtcdCluster& cluster,
+                                   const std::vector<api::EtcdBackup>& backups) {
+  std::set<std::string> names;
+  if (cluster.spec.archive) names.insert(cluster.spec.archive->store_ref.name);
+  for (const api::EtcdBackup& backup : backups) names.insert(backup.spec.store_ref.name);
+  for (const std::string& name : names) {
+    const auto store = TRY(kube::FindObject(cached, kube::resources::kEtcdBackupStores,
+                                            {cluster.meta.namespace_name, name}));
+    const kube::Json* conditions = store ? kube::Find(*store, "/status/conditions") : nullptr;
+    if (conditions == nullptr) continue;
+    for (const kube::Json& condition : *conditions) {
+      if (kube::Text(condition, "/reason") != "KeyReplaced") continue;
+      return "EtcdBackupStore " + name + ": " + kube::Text(condition, "/message");
+    }
+  }
+  return std::string();
+}
+
+std::string DescribeEarlierCluster(const api::BackupSpec& spec, const api::BackupStatus& status) {
+  const std::string& location = status.earlier_cluster_backup;
+  if (location.empty()) return "";
+  std::string point;  // an older quoratectl does not report it
+  if (status.earlier_cluster_time) {
+    point = ", up to revision " + std::to_string(status.earlier_cluster_revision) + " at " +
+            api::FormatTime(*status.earlier_cluster_time);
+  }
+  return "EtcdBackupStore " + spec.store_ref.name +
+         " has the data of an earlier cluster with this name" + point +
+         ", which this cluster lacks. If you do not need it, delete those backups with quoratectl "
+         "backup delete. To restore it: kubectl quorate restore " +
+         spec.cluster_ref.name + " --store " + spec.store_ref.name + " --path " +
+         location.substr(0, location.rfind('/'));
 }
 
 runtime::BackupFigures FiguresOf(const status::BackupSummary& summary,
@@ -137,6 +220,10 @@ runtime::BackupFigures FiguresOf(const status::BackupSummary& summary,
   // Nothing changes while the cluster hibernates, so an archive that ends then is not late.
   if (cluster.spec.replicas > 0) {
     figures.recoverable_unix_seconds = seconds(summary.last.latest_recoverable_time);
+    figures.restorable_unix_seconds = seconds(summary.last.newest_restorable_time);
+  }
+  if (summary.last.restore_seconds > 0) {
+    figures.restore_seconds = static_cast<double>(summary.last.restore_seconds);
   }
   figures.scheduled = summary.scheduled;
   if (summary.wanted) figures.failures = static_cast<double>(summary.failures);

@@ -1,6 +1,6 @@
 // BackupSummary: summarises the EtcdBackup objects of a cluster or of a store.
 //
-// Thread: pure functions.
+// Thread: any.
 #pragma once
 
 #include <string>
@@ -9,6 +9,7 @@
 #include "operator/api/backup_kinds.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/cluster/status/cluster_status.h"
+#include "operator/kube/reader.h"
 #include "operator/runtime/metrics.h"
 
 namespace quorate::op::controllers::backup {
@@ -19,6 +20,13 @@ namespace quorate::op::controllers::backup {
 // (operator/model/abandoned_backups.h).
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
                                        const api::EtcdCluster& cluster, bool scheduled);
+
+// What a store of the cluster's backups or archive says about a lost key; "": nothing.
+Result<std::string> FindMissingKey(kube::Reader& cached, const api::EtcdCluster& cluster,
+                                   const std::vector<api::EtcdBackup>& backups);
+
+// The advice for a backup that has found an earlier cluster's backups; "": it has found none.
+std::string DescribeEarlierCluster(const api::BackupSpec& spec, const api::BackupStatus& status);
 
 // The figures of the cluster's metrics.
 runtime::BackupFigures FiguresOf(const status::BackupSummary& summary,

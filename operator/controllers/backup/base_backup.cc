@@ -9,8 +9,12 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/api/names.h"
 #include "operator/api/truncated_name.h"
+#include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/store_keys.h"
 #include "operator/model/abandoned_backups.h"
+#include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
@@ -27,10 +31,22 @@ constexpr std::chrono::hours kNewTimelineAge{24};
 // The archiver looks for new backups every ten seconds, and the clocks of nodes differ.
 constexpr std::chrono::seconds kArchiverNoticesWithin{30};
 
-// Complete, and not known to be damaged.
-bool IsGoodBackup(const EtcdBackup& backup) {
-  return backup.status.phase == BackupPhase::kCompleted && backup.status.completion_time &&
-         !backup.meta.deleted && backup_plan::VerificationResultOf(backup) != false;
+// On a base backup that only records a change of accounts. Many of these must not displace the base
+// backups at which the recovery window starts.
+constexpr const char* kAnnotationForAccounts = "quorate.dev/for-accounts";
+constexpr std::chrono::minutes kAccountsPause{15};
+// If the archive fails after a base backup too, more of them are unlikely to help.
+constexpr std::chrono::hours kArchiveProblemPause{24};
+
+using backup_plan::IsRestorable;
+
+bool IsForAccounts(const EtcdBackup& backup) {
+  return backup.meta.annotations.contains(kAnnotationForAccounts);
+}
+
+// An obstacle can be removed again, so such a backup is no waste.
+bool MayBeRestored(const EtcdBackup& backup) {
+  return IsRestorable(backup) || backup.status.obstacle;
 }
 
 // The cluster's backups, newest first. One that has not begun has no cluster UID yet.
@@ -57,20 +73,50 @@ bool IsOfCurrentTimeline(const EtcdBackup& backup, const api::EtcdCluster& clust
 std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
                                           const std::vector<EtcdBackup>& newest_first) {
   if (cluster.spec.archive) return cluster.spec.archive->store_ref;
-  const auto newest = std::ranges::find_if(newest_first, IsGoodBackup);
+  const auto newest = std::ranges::find_if(newest_first, MayBeRestored);
   if (newest == newest_first.end()) return std::nullopt;
   return newest->spec.store_ref;
 }
 
 // `current`: the backups of the current timeline in the store, newest first.
 bool NeedsBase(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
-  const auto newest = std::ranges::find_if(current, IsGoodBackup);
+  const auto newest = std::ranges::find_if(current, IsRestorable);
   if (input.archive_lacked_base) {
     return newest == current.end() ||
            *newest->status.completion_time + kArchiverNoticesWithin < *input.archive_lacked_base;
   }
   const auto branched = model::BranchTimeOf(input.cluster);
   return newest == current.end() && branched && input.now - *branched < kNewTimelineAge;
+}
+
+bool HasStoreChanged(const BaseBackupInput& input, const EtcdBackup& newest) {
+  return std::ranges::any_of(input.stores, [&](const api::EtcdBackupStore& store) {
+    const bool is_usable = store.status.observed_generation == store.meta.generation &&
+                           status::IsTrue(store.status.conditions, "Ready");
+    const auto stored = backup_plan::StoredWith(newest, store);
+    return store.meta.name == newest.spec.store_ref.name && is_usable && stored &&
+           *stored != SettingsOf(store);
+  });
+}
+
+bool HasArchiveFailed(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  const auto tested = std::ranges::find_if(current, [](const EtcdBackup& backup) {
+    return backup.status.phase == BackupPhase::kCompleted &&
+           backup.spec.verify == api::VerifyMode::kRestore;
+  });
+  const auto has_failed = [](const EtcdBackup& backup) {
+    return backup.status.renewal && !backup.status.renewal->archive_problem.empty();
+  };
+  if (tested == current.end() || !has_failed(*tested)) return false;
+  return std::none_of(tested + 1, current.end(), has_failed) ||
+         tested->status.completion_time < input.now - kArchiveProblemPause;
+}
+
+bool HaveAccountsChanged(const BaseBackupInput& input, const EtcdBackup& newest) {
+  // Times are whole seconds, so the new backup must start in a later one than the change.
+  const auto changed = model::AccountRecordOf(input.cluster).changed;
+  if (!changed || changed < newest.status.start_time || *changed >= input.now) return false;
+  return !IsForAccounts(newest) || newest.status.completion_time <= input.now - kAccountsPause;
 }
 
 bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
@@ -81,7 +127,7 @@ bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& curre
     if (!backup.status.completion_time) return true;
     if (input.now - *backup.status.completion_time >= kBaseBackupPause) continue;
     // The first one of a timeline may precede the archiver's start, so a second follows at once.
-    if (!IsGoodBackup(backup) || ++recent == 2) return true;
+    if (!MayBeRestored(backup) || ++recent == 2) return true;
   }
   return false;
 }
@@ -116,15 +162,20 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
   for (auto at = newest_first.begin(); at != newest_first.end(); ++at) {
     if (!model::IsBaseBackup(*at) || !at->status.completion_time) continue;
     if (source && model::IsSource(*at, *source)) continue;
-    const auto is_good_base = [](const EtcdBackup& newer) {
-      return model::IsBaseBackup(newer) && IsGoodBackup(newer);
+    const auto is_good_base = [&](const EtcdBackup& newer) {
+      return model::IsBaseBackup(newer) && IsRestorable(newer) &&
+             (IsForAccounts(*at) || !IsForAccounts(newer));
     };
     const auto covers_window = [&](const EtcdBackup& newer) {
-      return IsGoodBackup(newer) && newer.spec.store_ref == at->spec.store_ref &&
+      // The newest verified backup stays until its successor is verified too.
+      return IsRestorable(newer) &&
+             (!model::IsBaseBackup(newer) || backup_plan::PassedTestRestore(newer) ||
+              !backup_plan::PassedTestRestore(*at)) &&
+             newer.spec.store_ref == at->spec.store_ref &&
              *newer.status.completion_time <= window_start;
     };
     const auto begin = newest_first.begin();
-    const bool superseded = IsGoodBackup(*at)
+    const bool superseded = MayBeRestored(*at)
                                 ? std::count_if(begin, at, is_good_base) >= kBaseBackupsMax ||
                                       std::any_of(begin, at, covers_window)
                                 : std::any_of(begin, at, model::IsBaseBackup);
@@ -145,9 +196,19 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   std::erase_if(current, [&](const EtcdBackup& backup) {
     return backup.spec.store_ref != *store || !IsOfCurrentTimeline(backup, input.cluster);
   });
-  if (NeedsBase(input, current) && !MustWait(input, current)) {
+  if (MustWait(input, current)) return decision;
+  if (NeedsBase(input, current)) {
     decision.create = MakeBaseBackup(input, *store);
+    return decision;
   }
+  const auto newest = std::ranges::find_if(current, MayBeRestored);
+  if (newest == current.end()) return decision;
+  const bool is_outdated = HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
+  if (!is_outdated && !HaveAccountsChanged(input, *newest)) return decision;
+  EtcdBackup& backup = decision.create.emplace(MakeBaseBackup(input, *store));
+  if (!input.cluster.spec.archive) backup.spec.copy_store_ref = newest->spec.copy_store_ref;
+  if (!is_outdated) backup.meta.annotations[kAnnotationForAccounts] = "true";
+  decision.can_wait = true;
   return decision;
 }
 

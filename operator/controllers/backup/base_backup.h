@@ -5,6 +5,9 @@
 // and whenever no backup leads into the archive. It goes to the archive's store, or without an
 // archive to the store of the cluster's newest backup. A cluster that has neither gets none.
 //
+// It also takes one when the newest backup is outdated: the store's location or key has changed,
+// the accounts have, or a test restore could not replay the archive.
+//
 // A base backup is deleted once a newer backup covers all of spec.archive.keepFor, or once there
 // are five newer base backups. A backup that a restore needs is never deleted.
 //
@@ -15,6 +18,7 @@
 #include <vector>
 
 #include "operator/api/backup_kinds.h"
+#include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
 
 namespace quorate::op::controllers::backup {
@@ -25,11 +29,13 @@ struct BaseBackupInput {
   // When the archiver last reported that the archive has no base backup; nullopt if it has one.
   std::optional<api::Time> archive_lacked_base;
   api::Time now;
+  std::vector<api::EtcdBackupStore> stores{};  // those of the backups
 };
 
 struct BaseBackupDecision {
   std::optional<api::EtcdBackup> create;
   std::vector<api::EtcdBackup> expired;  // to be deleted, unless an unfinished restore needs them
+  bool can_wait = false;  // `create` replaces an outdated backup, perhaps for many clusters at once
 };
 
 BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input);

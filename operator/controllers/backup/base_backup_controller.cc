@@ -1,5 +1,6 @@
 #include "operator/controllers/backup/base_backup_controller.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -14,6 +15,7 @@
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
@@ -25,6 +27,38 @@ namespace resources = kube::resources;
 
 // Pauses end and backups expire without any object changing.
 constexpr std::chrono::minutes kBaseBackupPollInterval{1};
+// In one namespace, whose clusters may all use the store that has changed.
+constexpr std::ptrdiff_t kParallelBaseBackupsMax = 8;
+
+// Most clusters have no archive and have never branched. Only their base backups and their newest
+// backup matter, and the cache finds these without a scan.
+Result<std::vector<api::EtcdBackup>> ListRelevantBackups(kube::Reader& cached,
+                                                         const api::EtcdCluster& cluster) {
+  const std::string& ns = cluster.meta.namespace_name;
+  if (cluster.spec.archive || model::BranchTimeOf(cluster)) {
+    return ListObjects<api::EtcdBackup>(
+        cached, resources::kEtcdBackups, ns, [&](const Json& backup) {
+          return kube::Text(backup, "/spec/clusterRef/name") == cluster.meta.name;
+        });
+  }
+  const std::string& newest = cluster.status.backup.last_successful_name;
+  std::vector<api::EtcdBackup> backups;
+  if (newest.empty()) return backups;
+  const auto object = TRY(kube::FindObject(cached, resources::kEtcdBackups, {ns, newest}));
+  if (object) backups.push_back(TRY(api::FromJson<api::EtcdBackup>(*object)));
+  const std::string selector = std::string(model::kLabelBaseBackup) + "=" + cluster.meta.name;
+  for (const kube::ObjectPtr& base : TRY(cached.List(resources::kEtcdBackups, ns, selector))) {
+    if (kube::Name(*base) != newest) backups.push_back(TRY(api::FromJson<api::EtcdBackup>(*base)));
+  }
+  return backups;
+}
+
+Result<bool> HasRoomForBaseBackup(kube::Reader& cached, const std::string& ns) {
+  const auto bases = TRY(cached.List(resources::kEtcdBackups, ns, model::kLabelBaseBackup));
+  return std::ranges::count_if(bases, [](const kube::ObjectPtr& base) {
+           return kube::Text(*base, "/status/completionTime").empty();
+         }) < kParallelBaseBackupsMax;
+}
 
 }  // namespace
 
@@ -38,22 +72,31 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   if (!object) return Requeue{};
   const auto cluster = ReadCluster(cached_, *object);
   if (!cluster.ok()) return Requeue{};  // the cluster's own controller reports it
-  if (!cluster->spec.archive && !model::BranchTimeOf(*cluster)) return Requeue{};
+  const bool has_backups = !cluster->status.backup.last_successful_name.empty();
+  if (!has_backups && !cluster->spec.archive && !model::BranchTimeOf(*cluster)) return Requeue{};
   const bool is_steady = IsServing(*cluster) && !cluster->meta.deleted && !cluster->spec.paused &&
                          cluster->spec.replicas > 0 && !model::OrderOf(*cluster) &&
                          cluster->status.plan.operation != api::Operation::kRecover &&
                          !api::AwaitsAdoption(*cluster);
-  if (!is_steady) return Requeue{kBaseBackupPollInterval};
+  if (!is_steady || model::MayHaveDeletedAccounts(*cluster))
+    return Requeue{kBaseBackupPollInterval};
 
   BaseBackupInput input;
   input.cluster = *cluster;
   input.now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-  input.backups = TRY(ListObjects<api::EtcdBackup>(
-      cached_, resources::kEtcdBackups, ref.ns,
-      [&](const Json& backup) { return kube::Text(backup, "/spec/clusterRef/name") == ref.name; }));
+  input.backups = TRY(ListRelevantBackups(cached_, *cluster));
+  const auto is_used = [&](const Json& store) {
+    const std::string name = kube::Name(store);
+    return std::ranges::any_of(input.backups, [&](const api::EtcdBackup& backup) {
+      return backup.spec.store_ref.name == name;
+    });
+  };
+  input.stores = TRY(
+      ListObjects<api::EtcdBackupStore>(cached_, resources::kEtcdBackupStores, ref.ns, is_used));
   input.archive_lacked_base = TRY(ReadArchiverReport(input));
   const BaseBackupDecision decision = DecideBaseBackups(input);
-  if (decision.create) TRY(Create(*object, *decision.create));
+  const bool may_start = !decision.can_wait || TRY(HasRoomForBaseBackup(cached_, ref.ns));
+  if (decision.create && may_start) TRY(Create(*object, *decision.create));
   TRY(Delete(decision.expired));
   return Requeue{kBaseBackupPollInterval};
 }

@@ -107,6 +107,17 @@ void FollowSecrets(api::EtcdBackupStore& store, const StoreSecrets& secrets,
                 [](const api::Condition& condition) { return condition.type == kKeysAvailable; });
 }
 
+// A store whose key is gone is unusable, but its backups must learn of the loss.
+Status FollowLostKeys(kube::Reader& live, api::EtcdBackupStore& store,
+                      const std::vector<api::EtcdBackup>& backups, api::Time now) {
+  const auto& encryption = store.spec.encryption;
+  if (!encryption || encryption->keys_from || encryption->secret_ref.name.empty()) return {};
+  const auto secret = TRY(kube::FindObject(
+      live, resources::kSecrets, {store.meta.namespace_name, encryption->secret_ref.name}));
+  SetCondition(store, kKeysAvailable, TrackKeys(store, secret.value_or(Json()), backups, now), now);
+  return {};
+}
+
 // Scripts wait for Ready.
 void SetReady(api::EtcdBackupStore& store, api::Time now) {
   Finding ready{ConditionStatus::kTrue, "", ""};
@@ -149,9 +160,11 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   store.status.query.reset();
   bool listing = false;
   bool checking = false;
+  const auto backups = TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
+    TRY(FollowLostKeys(live_, store, backups, Now()));
     RefuseListing(events_, store,
                   "EtcdBackupStore " + store.meta.name + " cannot be used: " + trouble->message);
     if (store.status.last_checked) {  // what a check said before does not hold any more
@@ -160,9 +173,8 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
       store.status.last_checked.reset();
     }
   } else {
-    const auto backups =
-        TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
     FollowSecrets(store, secrets, backups, Now());
+    if (!store.status.first_settings) store.status.first_settings = SettingsOf(store);
     const StoreSummary summary = SummarizeStore(backups, store.meta.name);
     if (summary.last_used) store.status.last_used = summary.last_used;
     const bool runs_decide = RunsDecide(store, summary, backups);

@@ -13,12 +13,18 @@
 #include "operator/api/backup_kinds.h"
 #include "operator/api/etcd_backup_store.h"
 #include "operator/controllers/backup/store_check.h"
+#include "operator/controllers/backup/store_secrets.h"
 #include "operator/kube/object.h"
 
 namespace quorate::op::controllers::backup {
 
+// The settings that a new backup gets. The key's fingerprint is from the store's status.
+api::StoreSettings SettingsOf(const api::EtcdBackupStore& store);
+// The same with the key that the Secret has now, which the status may not show yet.
+api::StoreSettings SettingsOf(const api::EtcdBackupStore& store, const StoreSecrets& secrets);
+
 // Updates store.status.keys and returns the condition KeysAvailable.
-// REQUIRES: `secret` is that of spec.encryption.secretRef, and has spec.encryption.key.
+// `secret` is that of spec.encryption.secretRef, or null if it does not exist.
 Finding TrackKeys(api::EtcdBackupStore& store, const kube::Json& secret,
                   const std::vector<api::EtcdBackup>& backups, api::Time now);
 

@@ -2,6 +2,7 @@
 
 #include "operator/api/json.h"
 #include "operator/api/validate.h"
+#include "operator/controllers/backup/store_keys.h"
 #include "operator/controllers/backup/store_secrets.h"
 
 namespace quorate::op::controllers::backup {
@@ -18,7 +19,9 @@ Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached,
   found.store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
   const auto violations = api::Validate(*found.store);
   if (violations.empty()) {
-    found.problem = TRY(FindSecretProblem(live, *found.store));
+    const StoreSecrets secrets = TRY(ReadStoreSecrets(live, *found.store));
+    found.problem = secrets.problem;
+    found.settings = SettingsOf(*found.store, secrets);
   } else {
     found.problem = "EtcdBackupStore " + ref.name + ": " + api::Describe(violations);
   }

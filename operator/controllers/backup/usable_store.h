@@ -13,7 +13,8 @@ namespace quorate::op::controllers::backup {
 
 struct UsableStore {
   std::optional<api::EtcdBackupStore> store;
-  std::string problem;  // why it cannot be used and what to do; empty if it can
+  std::string problem;            // why it cannot be used and what to do; empty if it can
+  api::StoreSettings settings{};  // that a new backup gets
 };
 
 Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached, const kube::ObjectRef& ref);

@@ -316,6 +316,7 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
   });
   const auto backups = TRY(backups_.OfCluster({ns, cluster.meta.name}));
   status::BackupSummary summary = backup::SummarizeCluster(backups, cluster, scheduled);
+  summary.missing_key = TRY(backup::FindMissingKey(cached_, cluster, backups));
   if (cluster.spec.archive) {
     std::optional<Json> pod;  // a cluster that sleeps has none
     if (cluster.spec.replicas > 0) {

@@ -1,5 +1,5 @@
 quorate_test(operator_controllers SOURCES archive_pod_test.cc backup_pod_test.cc backup_test.cc copy_test.cc maintenance_windows_test.cc verification_test.cc
-    recreated_test.cc removal_test.cc schedule_test.cc sidecar_test.cc store_test.cc
+    recreated_test.cc removal_test.cc restorable_test.cc schedule_test.cc sidecar_test.cc store_test.cc
   USES operator_controllers operator_backup_plan operator_status operator_plan operator_api
     operator_runtime operator_kube sim_kube sim io base operator_controllers_cluster
   LINKS vendor::json LABELS unit)

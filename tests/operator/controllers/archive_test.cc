@@ -190,6 +190,39 @@ TEST_F(ArchivePodTest, AnArchiveThatNeverStartsIsReportedAfterFiveMinutes) {
   EXPECT_EQ(Health().problem, "the archive has stored nothing yet: no such bucket");
 }
 
+// BackupHealthy was False between the first backup and the archiver's next report.
+TEST_F(ArchivePodTest, ANewArchiveHasFiveMinutesToNoticeItsFirstBackup) {
+  const auto health = [&] {
+    status::BackupSummary backups;
+    backups.last.last_successful_name = "b20";
+    backup::AddArchive(Summary({Full(20)}), backups);
+    return backups.problem;
+  };
+  Reconcile();
+  RunPod();
+  Report({{"needsBaseBackup", true}});
+  EXPECT_EQ(health(), "");
+  clock_.Advance(minutes(4));
+  EXPECT_NE(health(), "");
+}
+
+TEST_F(ArchivePodTest, TheStatusTellsAnArchiveThatKeepsUpFromAStalledOne) {
+  const auto last = [&](bool damaged) {
+    status::BackupSummary backups;
+    backups.archive_damaged = damaged;
+    backup::AddArchive(Summary({Full(20)}), backups);
+    return backups.last;
+  };
+  Reconcile();
+  RunPod();
+  Report(Json::object());
+  EXPECT_TRUE(last(false).archive_current);
+  EXPECT_EQ(last(false).newest_restorable_time, last(false).latest_recoverable_time);
+  EXPECT_FALSE(last(true).latest_recoverable_time || last(true).newest_restorable_time);
+  clock_.Advance(minutes(1));
+  EXPECT_FALSE(last(false).archive_current);
+}
+
 TEST_F(ArchivePodTest, ItsReportIsPolledOnceAMinuteAndKeptOnThePod) {
   Reconcile();
   RunPod();

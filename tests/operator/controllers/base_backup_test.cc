@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operator/api/names.h"
+#include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers {
@@ -97,6 +98,29 @@ TEST_F(BaseBackupTest, FailuresAreRetriedAfterAPauseAndDoNotPileUp) {
   }
   EXPECT_EQ(attempts, 10);
   EXPECT_EQ(Bases(), 1);
+}
+
+TEST_F(BaseBackupTest, ConstantChangesOfUsersCauseFewBackupsAndKeepTheRecoveryWindow) {
+  input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  End(api::BackupPhase::kCompleted);
+  const std::string first = input_.backups.front().meta.name;
+  int taken = 0;
+  for (int minute = 0; minute < 180; ++minute) {
+    if (minute < 120) {
+      input_.cluster.meta.annotations[model::kAnnotationAccounts] =
+          model::FormatAccountRecord({.changed = input_.now});
+    }
+    Pass(1);
+    if (!Reconcile()) continue;
+    input_.backups.back().status.start_time = input_.now;
+    End(api::BackupPhase::kCompleted);
+    ++taken;
+  }
+  EXPECT_EQ(taken, 9);
+  EXPECT_EQ(Bases(), 6);
+  EXPECT_EQ(input_.backups.front().meta.name, first);
 }
 
 TEST_F(BaseBackupTest, AReportFromBeforeTheBackupCausesNoSecondOne) {

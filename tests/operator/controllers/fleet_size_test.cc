@@ -148,9 +148,25 @@ TEST_F(FleetSizeTest, AFinishedBackupOfLastWeekCostsNoRequest) {
   PutBackup("old");
   Complete("old");
   clock_.Advance(hours(24 * 7));
+  class Cache final : public kube::Reader {
+   public:
+    explicit Cache(sim::KubeApi& api) : objects_(api) {}
+    Result<Json> Get(const kube::Resource& resource, const ObjectRef& ref) override {
+      return objects_.Peek(resource, ref);
+    }
+    Result<std::vector<kube::ObjectPtr>> List(const kube::Resource& /*resource*/,
+                                              std::string_view /*ns*/,
+                                              std::string_view /*selector*/) override {
+      return std::vector<kube::ObjectPtr>();
+    }
+
+   private:
+    sim::KubeApi& objects_;
+  } cache(api_);
+  backup::BackupController controller(client_, cache, clock_, events_, "registry/quorate");
   const std::size_t before = api_.reads();
-  EXPECT_TRUE(backups_.Reconcile({"default", "old"}).ok());
-  EXPECT_EQ(api_.reads() - before, 1U) << "this client is the cache, too";
+  EXPECT_TRUE(controller.Reconcile({"default", "old"}).ok());
+  EXPECT_EQ(api_.reads(), before);
 }
 
 }  // namespace

@@ -128,7 +128,8 @@ TEST_F(RecreatedBackupTest, BackupsOfAnEarlierClusterAreAWarningThatNamesTheRest
   EndPod("first-1", true, report.dump());
   Run(backups_, "first");
   EXPECT_EQ(Of("first", "earlierClusterBackup"), "default/a/old/20251231T000000Z-900");
-  EXPECT_NE(NotesOf("EarlierClusterFound").find("source.path default/a/old/20251231T000000Z-900"),
+  EXPECT_NE(NotesOf("EarlierClusterFound")
+                .find("kubectl quorate restore a --store s --path default/a/old\n"),
             std::string::npos);
 }
 
