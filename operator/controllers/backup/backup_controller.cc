@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/check.h"
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
@@ -13,6 +14,7 @@
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/restorable_facts.h"
+#include "operator/controllers/backup/stored_manifests.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/kstatus.h"
@@ -232,6 +234,14 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
   }
   request.connects_to = cluster;
   AddTimelines(cluster, request);
+  const StoredManifests manifests = TRY(MakeStoredManifests(cached_, cluster, backup));
+  request.environment[contract::kManifestsVariable] = manifests.list;
+  if (manifests.left_out > 0) {
+    events_.Record(request.owner, EventType::kWarning, "ManifestsIncomplete", "Backup",
+                   std::to_string(manifests.left_out) +
+                       " manifests exceed the size limit and are not stored with the backup; keep "
+                       "them elsewhere");
+  }
   const std::string returns_to = kube::Annotation(request.owner, kAnnotationReturnsTo);
   if (!returns_to.empty()) request.environment[contract::kReturnsToVariable] = returns_to;
   return runner_.StartPod(request.owner, MakeJobPod(request, *sources.store));

@@ -224,5 +224,39 @@ TEST_F(RestorableTest, AnEarlierClustersNewestPointStaysInTheStatus) {
   EXPECT_EQ(Summary().earlier_cluster, "");
 }
 
+TEST_F(RestorableTest, ABackupCarriesTheManifestsWithoutStateOrCredentials) {
+  const auto manifests_of = [&](const std::string& name) {
+    PutBackup(name);
+    Run(backups_, name);
+    const Json pod = api_.Peek(resources::kPods, {"default", name + "-1"});
+    for (const Json& variable : pod["spec"]["containers"][0]["env"]) {
+      if (variable["name"] == "QUORATE_MANIFESTS") return kube::Text(variable, "/value");
+    }
+    return std::string();
+  };
+  Schedule();
+  Patch(resources::kEtcdClusters, "a", R"({"metadata":{"annotations":{"note":"hush",
+      "quorate.dev/accounts":"{\"deletedUsers\":[\"eve\"],\"data\":\"hush\"}"}},
+      "status":{"growth":{"size":"99Gi"}},"spec":{"bootstrap":{"adopt":false},"pod":{"spec":{
+      "containers":[{"name":"proxy","args":["$(HOME)/"],"env":[{"name":"T","value":"hush"}]}]}}}})");
+  Create(resources::kEtcdRoles, "app", R"({"spec":{"clusterRef":{"name":"a"}}})");
+  Create(resources::kEtcdUsers, "app", R"({"spec":{"clusterRef":{"name":"a"}}})");
+  Create(resources::kEtcdUsers, "hush", R"({"spec":{"clusterRef":{"name":"other"}}})");
+  const std::string text = manifests_of("b");
+  for (const char* word : {"hush", "bootstrap", "status", "uid"})
+    EXPECT_THAT(text, testing::Not(HasSubstr(word)));
+  for (const char* word : {R"(\"eve\")", "99Gi", "$$(HOME)", "env T"})
+    EXPECT_THAT(text, HasSubstr(word));
+  const Json list = Json::parse(text);
+  std::string kinds;
+  for (const Json& item : list["items"]) kinds += kube::Text(item, "/kind") + " ";
+  EXPECT_EQ(kinds, "EtcdCluster EtcdBackupSchedule EtcdBackupStore EtcdRole EtcdUser ");
+
+  api_.Mutate(resources::kEtcdUsers, {"default", "app"},
+              [](Json& user) { user["spec"]["name"] = std::string(140'000, 'x'); });
+  EXPECT_EQ(Json::parse(manifests_of("c"))["items"].size(), 4U);
+  EXPECT_NE(NotesOf("ManifestsIncomplete"), "");
+}
+
 }  // namespace
 }  // namespace quorate::op::controllers
