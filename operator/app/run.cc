@@ -15,12 +15,12 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
+#include "foundation/io/process_facts.h"
 #include "foundation/io/real_clock.h"
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
 #include "operator/app/archiver_status_client.h"
 #include "operator/app/http_endpoint.h"
-#include "operator/app/process_facts.h"
 #include "operator/app/wiring.h"
 #include "operator/kube/config.h"
 #include "operator/kube/rest_client.h"
@@ -150,7 +150,7 @@ int RunOperator(const config::Options& options) {
   wiring_options.ask_versions = MakeMemberStatusClient(members);
   wiring_options.ask_archive = MakeArchiverStatusClient(members);
   Wiring wiring(**http, clock, random, wiring_options);
-  wiring.metrics().AboutProgram(QUORATE_VERSION, ReadProcessFacts);
+  wiring.metrics().AboutProgram(QUORATE_VERSION, io::ReadProcessFacts);
 
   auto endpoints = StartEndpoints(options, loop, wiring.health());
   if (!endpoints.ok()) return CannotWork(endpoints.error());

@@ -14,23 +14,11 @@ constexpr std::chrono::seconds kSilenceMax{30};
 
 // Appends "key=value" to a target, percent-encoded; nothing when the value is empty.
 void AddQuery(std::string& target, std::string_view key, std::string_view value) {
-  static constexpr char kDigits[] = "0123456789ABCDEF";
   if (value.empty()) return;
   target += target.find('?') == std::string::npos ? '?' : '&';
   target += key;
   target += '=';
-  for (const char c : value) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '-' || c == '.' || c == '_' || c == '~';
-    if (plain) {
-      target += c;
-    } else {
-      const auto byte = static_cast<unsigned char>(c);
-      target += '%';
-      target += kDigits[byte >> 4U];
-      target += kDigits[byte & 0xFU];
-    }
-  }
+  target += PercentEncode(value);
 }
 
 // "get pods default/a": how error texts name a request.

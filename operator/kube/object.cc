@@ -1,10 +1,9 @@
 #include "operator/kube/object.h"
 
-#include <array>
 #include <charconv>
-#include <cstdio>
 #include <set>
 
+#include "foundation/base/rfc3339.h"
 #include "foundation/base/strings.h"
 
 namespace quorate::op::kube {
@@ -27,21 +26,6 @@ std::string TextOfKey(const Json* map, std::string_view key) {
   if (map == nullptr || !map->is_object()) return {};
   const auto found = map->find(key);
   return found != map->end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
-// Reads N decimal digits and removes them from the front of the text.
-bool TakeNumber(std::string_view& text, std::size_t digits, int* number) {
-  if (text.size() < digits) return false;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + digits, *number);
-  if (error != std::errc() || end != text.data() + digits || text[0] == '-') return false;
-  text.remove_prefix(digits);
-  return true;
-}
-
-bool TakeChar(std::string_view& text, char c) {
-  if (text.empty() || text[0] != c) return false;
-  text.remove_prefix(1);
-  return true;
 }
 
 // The requirements of a selector, split at the commas outside parentheses.
@@ -81,7 +65,7 @@ bool RequirementHolds(const std::map<std::string, std::string>& labels, std::str
   }
   if (const auto at = part.find('='); at != std::string_view::npos) {
     std::string_view wanted = part.substr(at + 1);
-    TakeChar(wanted, '=');
+    if (wanted.starts_with('=')) wanted.remove_prefix(1);
     return value(part.substr(0, at)) == std::string(strings::Trim(wanted, " "));
   }
   for (const bool negated : {true, false}) {
@@ -215,56 +199,19 @@ Json MakeObject(const Resource& resource, const ObjectRef& ref) {
 }
 
 std::string FormatTime(std::chrono::system_clock::time_point time) {
-  const std::string micro = FormatMicroTime(time);
-  return micro.substr(0, micro.find('.')) + "Z";
+  return FormatRfc3339(std::chrono::floor<std::chrono::seconds>(time));
 }
 
 std::string FormatMicroTime(std::chrono::system_clock::time_point time) {
-  using namespace std::chrono;
-  const auto micros = floor<microseconds>(time);
-  const auto day = floor<days>(micros);
-  const year_month_day date(day);
-  const hh_mm_ss clock(micros - day);
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02d.%06dZ",
-                static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
-                static_cast<unsigned>(date.day()), static_cast<int>(clock.hours().count()),
-                static_cast<int>(clock.minutes().count()),
-                static_cast<int>(clock.seconds().count()),
-                static_cast<int>(clock.subseconds().count()));
-  return text.data();
+  return FormatRfc3339(std::chrono::floor<std::chrono::microseconds>(time), 6);
 }
 
 std::optional<std::chrono::system_clock::time_point> ParseTime(std::string_view text) {
-  using namespace std::chrono;
-  int y = 0;
-  int mo = 0;
-  int d = 0;
-  int h = 0;
-  int mi = 0;
-  int s = 0;
-  const bool read = TakeNumber(text, 4, &y) && TakeChar(text, '-') && TakeNumber(text, 2, &mo) &&
-                    TakeChar(text, '-') && TakeNumber(text, 2, &d) && TakeChar(text, 'T') &&
-                    TakeNumber(text, 2, &h) && TakeChar(text, ':') && TakeNumber(text, 2, &mi) &&
-                    TakeChar(text, ':') && TakeNumber(text, 2, &s);
-  if (!read) return std::nullopt;
-  nanoseconds fraction{0};
-  if (TakeChar(text, '.')) {
-    nanoseconds unit{100'000'000};
-    while (!text.empty() && text[0] >= '0' && text[0] <= '9') {
-      fraction += unit * (text[0] - '0');
-      unit /= 10;
-      text.remove_prefix(1);
-    }
-  }
-  const year_month_day date{year{y}, month{static_cast<unsigned>(mo)},
-                            day{static_cast<unsigned>(d)}};
-  if ((text != "Z" && text != "+00:00") || !date.ok() || h > 23 || mi > 59 || s > 60) {
-    return std::nullopt;
-  }
-  if (y < 1678 || y > 2261) return std::nullopt;  // beyond what the clock's nanoseconds can hold
-  return time_point_cast<system_clock::duration>(sys_days{date} + hours{h} + minutes{mi} +
-                                                 seconds{s} + fraction);
+  constexpr std::chrono::years kRange{292};  // what the clock's nanoseconds can hold
+  const auto time = ParseRfc3339(text);
+  const bool is_utc = text.ends_with('Z') || text.ends_with("+00:00");
+  if (!time || !is_utc || std::chrono::abs(time->time_since_epoch()) > kRange) return std::nullopt;
+  return *time;
 }
 
 bool LabelsMatch(const std::map<std::string, std::string>& labels, std::string_view selector) {

@@ -12,19 +12,12 @@
 #include <string>
 #include <string_view>
 
+#include "foundation/io/process_facts.h"
 #include "operator/runtime/work_queue.h"
 
 namespace quorate::op::runtime {
 
-// Figures of the kernel about this process.
-struct ProcessFacts {
-  double cpu_seconds = 0;  // user and system time
-  double resident_bytes = 0;
-  double virtual_bytes = 0;
-  double open_files = 0;
-  double open_files_max = 0;
-  double started_unix_seconds = 0;
-};
+using io::ProcessFacts;
 
 // The backups of a cluster. What is absent has no metric.
 struct BackupFigures {

@@ -1,11 +1,11 @@
 #include "operator/cluster/act/admission.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 #include <string_view>
 #include <utility>
 
+#include "foundation/base/quantity.h"
 #include "operator/cluster/act/member_pod.h"
 #include "operator/kube/resource.h"
 
@@ -19,14 +19,7 @@ using Amounts = std::map<std::string, double>;
 
 // Returns the value of a quantity such as "250m", "1Gi" or "3"; 0 if the text is not a quantity.
 double AmountOf(const std::string& text) {
-  static const std::map<std::string, double> kUnits = {
-      {"", 1},        {"n", 1e-9},    {"u", 1e-6},    {"m", 1e-3},   {"k", 1e3},     {"M", 1e6},
-      {"G", 1e9},     {"T", 1e12},    {"P", 1e15},    {"E", 1e18},   {"Ki", 0x1p10}, {"Mi", 0x1p20},
-      {"Gi", 0x1p30}, {"Ti", 0x1p40}, {"Pi", 0x1p50}, {"Ei", 0x1p60}};
-  char* end = nullptr;
-  const double number = std::strtod(text.c_str(), &end);
-  const auto unit = kUnits.find(end);
-  return unit == kUnits.end() ? 0 : number * unit->second;
+  return static_cast<double>(ParseQuantity(text).value_or(0));
 }
 
 // Parses the list "limits.cpu=2,pods=3" after `title` in a quota error; empty if there is none.

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "operator/app/process_facts.h"
+#include "foundation/io/process_facts.h"
 #include "operator/runtime/metrics.h"
 #include "tests/peers/etcd.h"
 
@@ -34,7 +34,7 @@ std::optional<double> Value(const std::string& text, const std::string& name) {
 
 TEST(MetricsTest, TellWhichProgramRunsAndWhatItUses) {
   runtime::Metrics metrics;
-  metrics.AboutProgram("1.2.3", ReadProcessFacts);
+  metrics.AboutProgram("1.2.3", io::ReadProcessFacts);
   const std::string text = metrics.Render();
   EXPECT_NE(text.find("quorate_operator_build_info{version=\"1.2.3\"} 1"), std::string::npos);
   EXPECT_GT(Value(text, "process_cpu_seconds_total").value_or(0), 0);

@@ -1,4 +1,4 @@
-#include "operator/app/process_facts.h"
+#include "foundation/io/process_facts.h"
 
 #include <dirent.h>
 #include <sys/resource.h>
@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-namespace quorate::op::app {
+namespace quorate::io {
 namespace {
 
 double Seconds(const timeval& time) {
@@ -47,9 +47,9 @@ double ReadStart() {
 
 }  // namespace
 
-runtime::ProcessFacts ReadProcessFacts() {
+ProcessFacts ReadProcessFacts() {
   static const double kStarted = ReadStart();
-  runtime::ProcessFacts facts;
+  ProcessFacts facts;
   rusage usage{};
   getrusage(RUSAGE_SELF, &usage);
   facts.cpu_seconds = Seconds(usage.ru_utime) + Seconds(usage.ru_stime);
@@ -68,4 +68,4 @@ runtime::ProcessFacts ReadProcessFacts() {
   return facts;
 }
 
-}  // namespace quorate::op::app
+}  // namespace quorate::io
