@@ -94,7 +94,7 @@ std::string Describe(const Step& step) {
 std::string Describe(const Plan& plan) {
   std::string text = "rule: " + plan.rule + "\n";
   text += "operation: " + std::string(api::Word(plan.operation)) + "\n";
-  if (plan.next) text += "next: " + Describe(*plan.next) + "\n";
+  if (plan.step()) text += "next: " + Describe(*plan.step()) + "\n";
   if (!plan.then.empty()) {
     text += "then: ";
     for (std::size_t i = 0; i < plan.then.size(); ++i) text += (i ? ", " : "") + plan.then[i];
@@ -102,8 +102,8 @@ std::string Describe(const Plan& plan) {
   }
   if (!plan.reason.empty()) text += "reason: " + plan.reason + "\n";
   if (!plan.waiting_for.empty()) text += "waiting for: " + plan.waiting_for + "\n";
-  if (plan.stopped) text += "stopped: user action is required\n";
-  if (plan.refused || plan.hopeless) text += "needs user action: yes\n";
+  if (plan.Is<Stopped>()) text += "stopped: user action is required\n";
+  if (plan.Is<WaitingForUser, Blocked>()) text += "needs user action: yes\n";
   if (plan.look_again) text += "requeue at: " + api::FormatTime(*plan.look_again) + "\n";
   return text;
 }

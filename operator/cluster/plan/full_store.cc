@@ -10,7 +10,7 @@ namespace {
 
 template <typename Step>
 bool Took(const Plan& plan, bool done) {
-  return done && plan.next && std::holds_alternative<Step>(*plan.next);
+  return done && plan.step() && std::holds_alternative<Step>(*plan.step());
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "operator/api/enums.h"
@@ -23,21 +24,35 @@
 
 namespace quorate::op::plan {
 
+// The outcomes of a plan, besides a step.
+struct Waiting {};             // for something that happens by itself, or for nothing at all
+struct WaitingExclusively {};  // the same, and no other rule acts meanwhile
+struct WaitingForUser {};      // for something that will not happen by itself
+struct Blocked {};             // the same, and no other rule acts meanwhile
+struct Stopped {};             // the operator leaves the cluster alone until the user acts
+
 struct Plan {
   std::string rule;  // its name, for logs and transcripts
   api::Operation operation = api::Operation::kNone;
-  std::optional<Step> next;                    // nullopt: wait, or nothing to do
+  std::variant<Waiting, Step, WaitingExclusively, WaitingForUser, Blocked, Stopped> outcome;
   std::vector<std::string> then;               // the steps after this one, for people to read
   std::string member;                          // the slot it is about; "": the whole cluster
   std::string reason;                          // sentence
   std::string waiting_for;                     // completes "waiting for ..."; "": nothing
   std::optional<api::WaitReason> wait_reason;  // for programs, which never read waiting_for
-  bool stopped = false;    // a person must act; no rule does anything until then
-  bool refused = false;    // waits because the API server refused the step
-  bool hopeless = false;   // waits for something that will not happen by itself; a person must act
-  bool exclusive = false;  // no other rule does anything while this one waits
-  Time since;              // since when this is the plan
+  Time since;                                  // since when this is the plan
   std::optional<Time> look_again;  // when the plan may change although nothing else does
+
+  // Whether the outcome is one of these.
+  template <typename... Outcomes>
+  bool Is() const {
+    return (std::holds_alternative<Outcomes>(outcome) || ...);
+  }
+  const Step* step() const { return std::get_if<Step>(&outcome); }
+  bool NeedsUser() const { return Is<WaitingForUser, Blocked, Stopped>(); }
+  bool IsRefused() const { return wait_reason == api::WaitReason::kStepRefused; }
+  // Whether later rules are not asked.
+  bool IsFinal() const { return Is<Step, WaitingExclusively, Blocked, Stopped>(); }
 };
 
 Plan MakePlan(const Desired& desired, const Observed& observed, Time now);

@@ -1,5 +1,3 @@
-#include <array>
-
 #include "operator/cluster/plan/plan.h"
 #include "operator/cluster/plan/rules/rules.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -7,11 +5,50 @@
 namespace quorate::op::plan {
 namespace {
 
-// Whether the search ends here, so that later rules are not asked. While a cluster gives way to an
-// earlier state, its rule waits exclusively, because any other one would start the members again.
-bool IsFinal(const Plan& plan) {
-  return plan.next || plan.stopped || plan.exclusive ||
-         plan.operation == api::Operation::kHibernate || plan.operation == api::Operation::kDelete;
+// For a rule that stops members, which any later rule would start again.
+template <Rule StopMembers>
+Verdict Alone(const View& view) {
+  Verdict verdict = StopMembers(view);
+  if (verdict && verdict->Is<Waiting>()) verdict->outcome = WaitingExclusively();
+  if (verdict && verdict->Is<WaitingForUser>()) verdict->outcome = Blocked();
+  return verdict;
+}
+
+// What the user asked of the whole cluster overrides everything below. Deletion comes first, so
+// that a paused cluster can be deleted.
+Verdict LifecycleRules(const View& view) {
+  return AskInOrder(view, {Alone<Finalize>, Paused});
+}
+
+// No member may start before it is settled which data is the cluster's. Reattaching, restoring and
+// adopting change that on purpose, so only what they leave is a conflict.
+Verdict IdentityRules(const View& view) {
+  return AskInOrder(view, {Reattach, RestoreInPlace, Adopt, IdentityConflict, UndoRecovery});
+}
+
+// Members need their Services and certificates, also to be stopped in order. A hibernated cluster,
+// and one with a doubtful source, gets no members.
+Verdict PrerequisiteRules(const View& view) {
+  return AskInOrder(view, {Surroundings, Alone<Hibernate>, CheckDataSource});
+}
+
+// A membership change that has begun ends before another begins. A recovery or restore goes before
+// the repairs, which would restart the members that it stops.
+Verdict FormationRules(const View& view) {
+  return AskInOrder(view, {FinishInFlight, Recover, TotalLoss, MigrateIn, Bootstrap});
+}
+
+// From the cheapest repair to the costliest: another server or a larger volume may cure a member
+// that would otherwise be replaced. Failed handshakes look like a lost quorum, so they come first.
+Verdict RepairRules(const View& view) {
+  return AskInOrder(view, {RecreatePod, ChangeServer, GrowVolumes, ReplaceFailed, TlsHandshake,
+                           QuorumLost, ReclaimSpace, Learner});
+}
+
+// Planned changes need a healthy cluster. Members are updated before the size changes, so that new
+// ones need no restart. Placement is an optimization, and comes last.
+Verdict ChangeRules(const View& view) {
+  return AskInOrder(view, {Encrypt, Roll, ScaleDown, ScaleUp, Move});
 }
 
 // The members run on while the operator waits for a person, and would refuse each other once their
@@ -19,25 +56,14 @@ bool IsFinal(const Plan& plan) {
 Plan RenewMeanwhile(const View& view, Plan wait) {
   const CertificateFacts& certificates = view.observed().certificates;
   const bool due = certificates.problem.empty() && !certificates.due.empty();
-  if (wait.next || !view.formed() || !due) return wait;
+  if (wait.step() || !view.formed() || !due) return wait;
   const PlanMaker plans{"surroundings", wait.operation};
   Verdict renewal = WaitIfRefused(view, plans.Act(EnsureCertificates{}, "", certificates.due));
-  return renewal->next ? *std::move(renewal) : wait;
-}
-
-Plan AskRules(const View& view) {
-  std::optional<Plan> wait;
-  for (const Rule rule : RulesInOrder()) {
-    Verdict verdict = rule(view);
-    if (!verdict) continue;
-    if (IsFinal(*verdict)) return *std::move(verdict);
-    if (!wait || IsMoreUrgent(*verdict, *wait)) wait = std::move(verdict);
-  }
-  return wait ? *std::move(wait) : Plan();
+  return renewal->step() ? *std::move(renewal) : wait;
 }
 
 Time SinceWhen(const Plan& plan, const api::PlanStatus& before, Time now) {
-  const std::string step = plan.next ? NameOf(*plan.next) : "";
+  const std::string step = plan.step() ? NameOf(*plan.step()) : "";
   const bool same =
       before.operation == plan.operation && before.step == step && before.member == plan.member;
   return same && before.since ? *before.since : now;
@@ -45,20 +71,11 @@ Time SinceWhen(const Plan& plan, const api::PlanStatus& before, Time now) {
 
 }  // namespace
 
-std::span<const Rule> RulesInOrder() {
-  static constexpr std::array<Rule, 29> kRules = {
-      Finalize,         Paused,       Reattach,     RestoreInPlace, Adopt,
-      IdentityConflict, UndoRecovery, Surroundings, Hibernate,      CheckDataSource,
-      FinishInFlight,   Recover,      TotalLoss,    MigrateIn,      Bootstrap,
-      RecreatePod,      ChangeServer, GrowVolumes,  ReplaceFailed,  TlsHandshake,
-      QuorumLost,       ReclaimSpace, Learner,      Encrypt,        Roll,
-      ScaleDown,        ScaleUp,      Move,         Nothing};
-  return kRules;
-}
-
 Plan MakePlan(const Desired& desired, const Observed& observed, Time now) {
   const View view(desired, observed, now);
-  Plan plan = RenewMeanwhile(view, AskRules(view));
+  Verdict verdict = AskInOrder(view, {LifecycleRules, IdentityRules, PrerequisiteRules,
+                                      FormationRules, RepairRules, ChangeRules, Nothing});
+  Plan plan = RenewMeanwhile(view, std::move(verdict).value_or(Plan()));
   if (plan.operation == api::Operation::kScaleUp && view.MovesIn()) {
     plan.operation = api::Operation::kMigrate;
   }

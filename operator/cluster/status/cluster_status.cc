@@ -37,7 +37,7 @@ constexpr const char* kHandshakeFailed = "TLSHandshakeFailed";
 api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
   api::PlanStatus status;
   status.operation = plan.operation;
-  status.step = plan.next ? plan::NameOf(*plan.next) : "";
+  status.step = plan.step() ? plan::NameOf(*plan.step()) : "";
   status.member = plan.member;
   status.reason = plan.reason;
   status.waiting_for = plan.waiting_for;
@@ -60,14 +60,14 @@ bool IsRoutine(const View& view, const plan::Step& step) {
 // Whether the planner is changing something: it is not idle, not only blocked, and no step was
 // refused. A routine step may hide the next step of a running operation.
 bool IsBusy(const View& view, const plan::Plan& plan, bool operation_runs) {
-  if (plan.refused) return false;
+  if (plan.IsRefused()) return false;
   switch (plan.operation) {
     case Operation::kNone:
-      return plan.next && (operation_runs || !IsRoutine(view, *plan.next));
+      return plan.step() && (operation_runs || !IsRoutine(view, *plan.step()));
     case Operation::kBlocked:
       return false;
     case Operation::kHibernate:
-      return plan.next.has_value() || !plan.member.empty();
+      return plan.Is<plan::Step>() || !plan.member.empty();
     default:
       return true;
   }
@@ -117,11 +117,6 @@ std::string PhaseOfStep(const View& view, const plan::Plan& plan) {
       break;
   }
   return "";
-}
-
-// Whether the plan cannot go on before a person acts.
-bool NeedsPerson(const plan::Plan& plan) {
-  return plan.stopped || plan.refused || plan.hopeless;
 }
 
 std::string SentenceOf(const api::PlanStatus& plan) {
@@ -226,7 +221,7 @@ struct Findings {
 // creates the pod of a restarted member, or waits for it, as it does after a crash.
 bool IsPlannedRepair(const plan::Plan& plan, const PlannedDowntime& downtime,
                      const Findings& found) {
-  if (!found.complaint.empty() || plan.hopeless) return false;
+  if (!found.complaint.empty() || plan.NeedsUser()) return false;
   const api::OperationType type = found.operation->status.type;
   switch (plan.operation) {
     case Operation::kRecreate:
@@ -247,10 +242,10 @@ std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanSt
                      const Findings& found) {
   if (found.unreachable) return view.observed().tls_problem;
   const bool housekeeping = plan.operation == Operation::kNone && step.waiting_for.empty();
-  if (!found.complaint.empty() && housekeeping && plan.next) return found.complaint;
-  if (!found.complaint.empty() || NeedsPerson(plan)) return SentenceOf(step);
+  if (!found.complaint.empty() && housekeeping && plan.step()) return found.complaint;
+  if (!found.complaint.empty() || plan.NeedsUser()) return SentenceOf(step);
   const std::string& auth = view.observed().auth_problem;
-  if (!auth.empty() && housekeeping && !plan.next) {
+  if (!auth.empty() && housekeeping && !plan.step()) {
     return found.planned ? found.operation->status.message + "; " + auth : auth;
   }
   if (!found.operation) return SentenceOf(step);
@@ -275,11 +270,11 @@ Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOpe
   const bool deleted = view.desired().deleted();
   found.hibernating = view.spec().replicas == 0;
   found.available = view.formed() && view.HasQuorum() && status.ready_replicas > 0;
-  const bool adopts = runs && plan.next &&
+  const bool adopts = runs && plan.step() &&
                       (found.operation->status.type == api::OperationType::kAdopt ||
                        found.operation->status.type == api::OperationType::kRestore);
   if (!found.hibernating && !deleted) found.complaint = DegradedMessage(view, downtime, adopts);
-  found.planned = runs && !plan.stopped && !plan.refused &&
+  found.planned = runs && !plan.Is<plan::Stopped>() && !plan.IsRefused() &&
                   (!IsRepair(plan) || IsPlannedRepair(plan, downtime, found));
   // A cluster whose members were stopped on purpose has not lost its quorum.
   const bool silent = view.formed() && !deleted && !found.hibernating && view.voters() > 0 &&
@@ -293,7 +288,8 @@ Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOpe
       status.ready_replicas == view.spec().replicas && status.voters == view.spec().replicas;
   found.update_failed = !view.desired().given_up.empty();
   found.ready =
-      !plan.stopped && !plan.refused && !busy && found.complaint.empty() && !found.update_failed &&
+      !plan.Is<plan::Stopped>() && !plan.IsRefused() && !busy && found.complaint.empty() &&
+      !found.update_failed &&
       (found.hibernating ? status.replicas == 0
                          : found.available && complete && view.observed().auth_problem.empty());
   return found;
@@ -301,7 +297,7 @@ Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOpe
 
 // The rules describe a member that restarts as planned like one that has failed.
 void ShowAsPlanned(const plan::Plan& plan, const PlannedDowntime& downtime, api::PlanStatus& step) {
-  if (!IsRepair(plan) || plan.next || downtime.members().empty()) return;
+  if (!IsRepair(plan) || plan.step() || downtime.members().empty()) return;
   std::string names;
   for (const std::string& name : downtime.members()) names += (names.empty() ? "" : ", ") + name;
   const bool one = downtime.members().size() == 1;
@@ -310,8 +306,8 @@ void ShowAsPlanned(const plan::Plan& plan, const PlannedDowntime& downtime, api:
 }
 
 std::string PhaseWord(const View& view, const plan::Plan& plan, const Findings& found) {
-  if (plan.stopped) return view.spec().paused ? "Paused" : "Stopped";
-  if (plan.refused) return "Refused";
+  if (plan.Is<plan::Stopped>()) return view.spec().paused ? "Paused" : "Stopped";
+  if (plan.IsRefused()) return "Refused";
   if (found.unreachable) return "Unreachable";
   if (found.planned) return std::string(PhaseOf(found.operation->status.type));
   if (std::string phase = PhaseOfStep(view, plan); !phase.empty()) return phase;
@@ -341,8 +337,8 @@ std::string Summary(const api::ClusterStatus& status, const Findings& found) {
 }
 
 const char* WhyNotReady(const View& view, const plan::Plan& plan, const Findings& found) {
-  if (plan.stopped) return "Stopped";
-  if (plan.refused) return "Refused";
+  if (plan.Is<plan::Stopped>()) return "Stopped";
+  if (plan.IsRefused()) return "Refused";
   if (found.unreachable) return kHandshakeFailed;
   if (!found.available) return "NotAvailable";
   if (!view.observed().auth_problem.empty()) return "AuthenticationNotEnabled";
@@ -417,7 +413,7 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
   SetBackup(backups, out);
   SetWarnings(view, out);
   // kstatus expects that Reconciling and Stalled exist only while they are true, and never both.
-  const bool stalled = NeedsPerson(plan) && !view.spec().paused;
+  const bool stalled = plan.NeedsUser() && !view.spec().paused;
   if (found.progressing && !stalled) {
     out.Set("Reconciling", true, work, found.sentence);
   } else {

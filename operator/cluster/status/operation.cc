@@ -124,7 +124,7 @@ class OperationFinder {
 
   template <typename Step>
   bool TakesStep() const {
-    return plan_.next && std::holds_alternative<Step>(*plan_.next);
+    return plan_.step() && std::holds_alternative<Step>(*plan_.step());
   }
 
   // Returns the member that was healthy when its pod was deleted as planned, until it is ready
@@ -217,7 +217,7 @@ class OperationFinder {
     }
     if (Was(OperationType::kRotateCa) || IsRepair(plan_)) return false;
     if (plan_.operation == Operation::kHibernate) return false;
-    return plan_.next || plan_.operation != Operation::kNone;
+    return plan_.step() || plan_.operation != Operation::kNone;
   }
 
   bool WasHibernating() const {

@@ -108,7 +108,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   if (!pass.ok()) return Refused(*cluster, pass.error());
   const Status looked = Look(*pass, cached_);
   if (!looked.ok()) return Unreadable(*cluster, looked.error());
-  if (pass->plan.next) {
+  if (pass->plan.step()) {
     const Status taken = TakeStep(*pass);
     if (!taken.ok() && kube::IsNotFound(taken.error())) return Requeue{};  // deleted by now
     TRY(taken);
@@ -154,8 +154,8 @@ Status ClusterController::TakeStep(Pass& pass) {
   pass = TRY(Begin(std::move(fresh)));
   pass.from_cache = false;
   TRY(Look(pass, live_));
-  while (pass.plan.next) {
-    const plan::Step step = *pass.plan.next;
+  while (pass.plan.step()) {
+    const plan::Step step = *pass.plan.step();
     const std::string name = plan::NameOf(step);
     Status done = world_.Act(pass.desired, pass.observed, step);
     metrics_.Step(name, done.ok() ? "done" : "failed");
@@ -183,8 +183,8 @@ bool ClusterController::PlanAround(Pass& pass, const plan::Step& step, const Err
   const std::string subject = plan::SubjectOf(step);
   pass.observed.refusals.push_back({name, subject, refusal.message, IsNamespaceEnding(refusal)});
   plan::Plan other = plan::MakePlan(pass.desired, pass.observed, Now());
-  const bool same =
-      other.next && plan::NameOf(*other.next) == name && plan::SubjectOf(*other.next) == subject;
+  const bool same = other.step() && plan::NameOf(*other.step()) == name &&
+                    plan::SubjectOf(*other.step()) == subject;
   if (!same) pass.plan = std::move(other);
   return !same;
 }
@@ -298,7 +298,7 @@ Status ClusterController::WriteMemberStatuses(const Pass& pass, const api::Clust
 }
 
 Requeue ClusterController::NextLook(const Pass& pass) const {
-  if (pass.plan.next) return {kAfterStep};
+  if (pass.plan.step()) return {kAfterStep};
   std::chrono::milliseconds wait = options_.poll_period;
   if (pass.plan.look_again) {
     const auto left = *pass.plan.look_again - Now();

@@ -44,7 +44,7 @@ class DataSourceTest : public BackupTest {
   // The name of the next step; "" if the plan waits.
   std::string NextStepName() {
     const plan::Plan next = NextPlan();
-    return next.next ? plan::NameOf(*next.next) : "";
+    return next.step() ? plan::NameOf(*next.step()) : "";
   }
 
   plan::Desired desired_;
@@ -57,7 +57,7 @@ TEST_F(DataSourceTest, APrunedMigrateFromBootstrapsNoEmptyCluster) {
   desired_.cluster.meta.annotations["kubectl.kubernetes.io/last-applied-configuration"] =
       R"({"spec":{"bootstrap":{"migrateFrom":{"endpoints":["http://old:2379"]}}}})";
   const plan::Plan blocked = NextPlan();
-  EXPECT_FALSE(blocked.next);
+  EXPECT_FALSE(blocked.step());
   EXPECT_THAT(blocked.reason, HasSubstr("CustomResourceDefinitions are older"));
   observed_.has_finalizer = false;
   EXPECT_EQ(NextStepName(), "AddFinalizer") << "only the first member waits";
@@ -66,7 +66,7 @@ TEST_F(DataSourceTest, APrunedMigrateFromBootstrapsNoEmptyCluster) {
 TEST_F(DataSourceTest, AClusterDoesNotMigrateFromAnotherEtcdCluster) {
   MigrateFrom(ClusterId{0xabc});
   const plan::Plan blocked = NextPlan();
-  EXPECT_FALSE(blocked.next);
+  EXPECT_FALSE(blocked.step());
   EXPECT_THAT(blocked.reason, HasSubstr("points to EtcdCluster a in namespace default"));
   EXPECT_THAT(blocked.waiting_for, HasSubstr("spec.bootstrap.restore"));
   MigrateFrom(ClusterId{0xdef});

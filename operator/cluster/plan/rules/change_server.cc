@@ -29,13 +29,11 @@ Verdict RefuseOlderEtcd(const View& view, const MemberView& next) {
     const api::Release needed = api::ReleaseOf(member.server()->storage_version).Minor();
     if (needed <= api::ReleaseOf(view.spec().version).Minor()) continue;
     const std::string minor = std::to_string(needed.major) + "." + std::to_string(needed.minor);
-    Plan wait = kChangeLater.Wait(
+    return kChangeLater.Wait<WaitingForUser>(
         next.name,
         "etcd " + view.spec().version + " cannot join, because the cluster version is " + minor,
         "spec.version to be a release of etcd " + minor +
             "; you can downgrade once all members run it");
-    wait.hopeless = true;
-    return wait;
   }
   return std::nullopt;
 }
@@ -49,7 +47,8 @@ Verdict Change(const View& view, const MemberView& member) {
     Plan wait = kChangeLater.Wait(member.name, why,
                                   "clients to use only TLS or only plaintext (status.encryption), "
                                   "because etcd cannot accept both");
-    wait.hopeless = view.spec().tls.plaintext_clients == api::PlaintextClients::kAllow;
+    if (view.spec().tls.plaintext_clients == api::PlaintextClients::kAllow)
+      wait.outcome = WaitingForUser();
     return wait;
   }
   return CreateSuccessor(view, kChange, member, Disruption::kServerChange, why);

@@ -20,15 +20,13 @@ constexpr PlanMaker kDataSource{"check the data source", api::Operation::kBlocke
 
 template <typename StepType>
 bool ProposesStep(const Verdict& verdict) {
-  return verdict && verdict->next && std::holds_alternative<StepType>(*verdict->next);
+  return verdict && verdict->step() && std::holds_alternative<StepType>(*verdict->step());
 }
 
 // Waits for user action, and keeps the later rules from taking the `blocked` plan's step.
 Plan BlockStart(const View& view, const Plan& blocked, std::string reason,
                 std::string waiting_for) {
-  Plan wait = kDataSource.Wait(blocked.member, std::move(reason), std::move(waiting_for));
-  wait.hopeless = true;
-  wait.exclusive = true;
+  Plan wait = kDataSource.Wait<Blocked>(blocked.member, std::move(reason), std::move(waiting_for));
   wait.look_again = view.now() + std::chrono::minutes(1);
   return wait;
 }

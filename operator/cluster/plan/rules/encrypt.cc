@@ -82,14 +82,12 @@ Verdict AwaitServers(const View& view, const std::string& why) {
 
 Verdict BeginPhase(const View& view, Encryption phase, const std::string& why) {
   if (view.spec().server == api::ServerKind::kEtcd) {
-    Plan wait =
-        kEncryptLater.Wait("", why,
-                           std::string("spec.tls.mode to be ") +
-                               (phase == Encryption::kTls ? "a mode with TLS" : "None") +
-                               " again, because etcd cannot accept TLS and plaintext at once. To "
-                               "change the mode, restore a backup into a new cluster");
-    wait.hopeless = true;
-    return wait;
+    return kEncryptLater.Wait<WaitingForUser>(
+        "", why,
+        std::string("spec.tls.mode to be ") +
+            (phase == Encryption::kTls ? "a mode with TLS" : "None") +
+            " again, because etcd cannot accept TLS and plaintext at once. To "
+            "change the mode, restore a backup into a new cluster");
   }
   const CertificateFacts& certificates = view.observed().certificates;
   if (!certificates.due.empty() || !certificates.problem.empty()) {

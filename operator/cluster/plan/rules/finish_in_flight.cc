@@ -139,7 +139,7 @@ Verdict FinishLeaving(const View& view) {
     for (const MemberView& member : view.members()) {
       if (!member.leaving || member.healthy != healthy || !view.list_known()) continue;
       Verdict verdict = member.listed ? TakeOutOfList(view, member) : CleanUp(view, member);
-      if (verdict && (verdict->next || verdict->stopped)) return verdict;
+      if (verdict && verdict->IsFinal()) return verdict;
       if (verdict && (!wait || IsMoreUrgent(*verdict, *wait))) wait = std::move(verdict);
     }
   }
@@ -283,20 +283,20 @@ Verdict FinishSuccession(const View& view) {
   return std::nullopt;
 }
 
+// What holds up a joining member says more than the wait for its predecessor's removal.
+Verdict FinishReplacing(const View& view) {
+  Verdict succeeded = FinishSuccession(view);
+  if (succeeded && succeeded->IsFinal()) return succeeded;
+  Verdict joining = WaitIfRefused(view, FinishJoining(view));
+  return joining ? std::move(joining) : std::move(succeeded);
+}
+
 }  // namespace
 
 Verdict FinishInFlight(const View& view) {
   if (Verdict lost = RecordLostSlot(view, kFinishRule)) return lost;
   if (Verdict removed = NoteRemovedByHand(view)) return removed;
-  Verdict leaving = FinishLeaving(view);
-  if (leaving && (leaving->next || leaving->stopped)) return leaving;
-  Verdict succeeded = FinishSuccession(view);
-  if (succeeded && succeeded->next) return succeeded;
-  Verdict joining = WaitIfRefused(view, FinishJoining(view));
-  if (joining && joining->next) return joining;
-  if (!joining) joining = std::move(succeeded);
-  const bool rather_joining = joining && (!leaving || IsMoreUrgent(*joining, *leaving));
-  return rather_joining ? std::move(joining) : std::move(leaving);
+  return AskInOrder(view, {FinishLeaving, FinishReplacing});
 }
 
 }  // namespace quorate::op::plan

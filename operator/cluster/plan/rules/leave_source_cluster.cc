@@ -70,14 +70,12 @@ Verdict LeaveSourceCluster(const View& view) {
   if (next == nullptr) return std::nullopt;
   if (view.healthy_strangers() < View::Quorum(static_cast<int>(old_voters))) {
     const std::string& problem = view.observed().outside.problem;
-    Plan wait = kLeaveSource.WaitBriefly(
+    return kLeaveSource.WaitBriefly<WaitingForUser>(
         view, next->name,
         "the cluster is being deleted, but the source cluster has no quorum without its members",
         UnreachableSourceVoters(view) + " to respond" +
             (problem.empty() ? "" : " (" + problem + ")") +
             "; use etcdctl member remove for members that never will");
-    wait.hopeless = true;
-    return wait;
   }
   return RemoveFromSource(view, *next);
 }

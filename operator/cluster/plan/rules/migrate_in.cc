@@ -18,8 +18,7 @@ constexpr PlanMaker kMigrate{kMigrateRule, api::Operation::kMigrate};
 // Waits for user action. No watch reports it, so the plan asks for a requeue.
 Plan AwaitUserAction(const View& view, const PlanMaker& plans, std::string reason,
                      std::string remedy) {
-  Plan wait = plans.Wait("", std::move(reason), std::move(remedy));
-  wait.hopeless = true;
+  Plan wait = plans.Wait<WaitingForUser>("", std::move(reason), std::move(remedy));
   wait.look_again = view.now() + std::chrono::seconds(10);
   return wait;
 }

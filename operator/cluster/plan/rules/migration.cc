@@ -146,14 +146,12 @@ Verdict AwaitContact(const View& view, const MemberView& member, const PlanMaker
   const bool failed = pod.last_exit && !pod.ready &&
                       pod.last_exit->code == static_cast<std::int32_t>(ExitCode::kStartFailed);
   if (failed) {
-    Plan wait = plans.WaitBriefly(
+    return plans.WaitBriefly<WaitingForUser>(
         view, member.name,
         member.name + " cannot reach the members of the source cluster, so it is not added: " +
             Symptom(member),
         "their peer ports to be reachable from it; with TLS, spec.tls.secrets.peer must use the "
         "same CA");
-    wait.hopeless = true;
-    return wait;
   }
   if (pod.ready_changed && view.now() - *pod.ready_changed >= kJoinAttemptTime) return std::nullopt;
   return plans.WaitBriefly(
@@ -184,12 +182,10 @@ Verdict AwaitAnswer(const View& view, const PlanMaker& plans, const std::string&
   if (!unknown || running == view.members().end()) return std::nullopt;
   const auto end = AnswerDue(view, plans.operation, running->name);
   if (!end) return std::nullopt;
-  Plan wait = plans.WaitBriefly(
+  return plans.WaitBriefly<WaitingExclusively>(
       view, running->name, why,
       "a member to respond, because the source cluster may need its vote; until " +
           api::FormatTime(*end));
-  wait.exclusive = true;
-  return wait;
 }
 
 bool IsFailedJoin(const View& view, const api::EtcdMember& slot) {

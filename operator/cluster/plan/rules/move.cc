@@ -23,7 +23,7 @@ Verdict Spread(const View& view) {
     return CreateSuccessor(view, kMove, *move->member, Disruption::kRebalance, move->reason);
   }
   if (Verdict retry = AwaitRetry(view, kMoveLater, *move->member, move->reason)) {
-    retry->hopeless = false;  // the spec is met; QuorumOnOneNode warns
+    retry->outcome = Waiting();  // the spec is met; QuorumOnOneNode warns
     return retry;
   }
   Plan wait = kMoveLater.Wait(move->member->name, move->reason,

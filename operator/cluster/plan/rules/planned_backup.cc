@@ -57,13 +57,11 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
     case api::BackupPhase::kFailed:
       break;
   }
-  Plan wait = plans.Wait(change.member,
-                         change.why + "; the required backup " + backup.name + " failed" + problem,
-                         "another backup. Fix the cause, then run: kubectl -n " +
-                             view.desired().ns() + " delete etcdbackup " + backup.name,
-                         api::WaitReason::kBackup);
-  wait.hopeless = true;
-  return wait;
+  return plans.Wait<WaitingForUser>(
+      change.member, change.why + "; the required backup " + backup.name + " failed" + problem,
+      "another backup. Fix the cause, then run: kubectl -n " + view.desired().ns() +
+          " delete etcdbackup " + backup.name,
+      api::WaitReason::kBackup);
 }
 
 Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why) {
@@ -73,16 +71,16 @@ Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::st
   Verdict wait = AwaitBackup(
       view, plans, backup,
       {.store = store->name, .member = "", .why = why, .then = {"DeletePod for each member"}});
-  if (!wait || wait->next) return wait;
+  if (!wait || wait->step()) return wait;
   const bool foreground = IsForegroundDeletion(view);
-  if (Verdict pod = foreground ? std::nullopt : RecreatePod(view); pod && pod->next) return pod;
+  if (Verdict pod = foreground ? std::nullopt : RecreatePod(view); pod && pod->step()) return pod;
   if (foreground) {
     wait->reason +=
         "; this is a foreground deletion, so Kubernetes stops the members before the backup";
   }
   const bool troubled = foreground || !backup.problem.empty() || !view.HasQuorum();
-  if (wait->hopeless || wait->refused || troubled) wait->waiting_for += HowToSkipBackup(view);
-  wait->hopeless = wait->hopeless || (troubled && IsLate(view, plans));
+  if (wait->NeedsUser() || troubled) wait->waiting_for += HowToSkipBackup(view);
+  if (wait->Is<Waiting>() && troubled && IsLate(view, plans)) wait->outcome = WaitingForUser();
   return wait;
 }
 

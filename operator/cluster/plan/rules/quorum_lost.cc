@@ -121,7 +121,7 @@ Verdict QuorumLost(const View& view) {
   reason += DescribeLoss(view, outlook) + "; see docs/troubleshoot/quorum-loss.md";
   Plan wait = kQuorumLost.Wait("", reason, WayOut(view, outlook));
   // Else enough members can come back, or they serve where the operator does not reach them.
-  wait.hopeless = outlook.IsPermanentlyLost() && !view.list_known();
+  if (outlook.IsPermanentlyLost() && !view.list_known()) wait.outcome = WaitingForUser();
   if (outlook.AllowsRecovery()) {
     wait.look_again = view.now() + std::chrono::seconds(10);
     if (view.desired().former.returning.empty()) {

@@ -53,8 +53,8 @@ const VolumeFacts* FindDetachedVolume(const View& view) {
 Verdict AwaitArrival(const View& view, std::chrono::seconds time, std::string what) {
   const auto& created = view.desired().cluster.meta.created;
   if (!created || view.now() >= *created + time) return std::nullopt;
-  Plan wait = kReattach.Wait("", "the EtcdCluster was re-created", std::move(what));
-  wait.exclusive = true;
+  Plan wait =
+      kReattach.Wait<WaitingExclusively>("", "the EtcdCluster was re-created", std::move(what));
   wait.look_again = std::min(*created + time, view.now() + std::chrono::seconds(2));
   return wait;
 }
@@ -158,13 +158,11 @@ Verdict ReportMissingData(const View& view) {
   const bool migrates = view.spec().bootstrap && view.spec().bootstrap->migrate_from;
   if (!view.formed() || view.list_known() || view.voters() > 0 || migrates) return std::nullopt;
   if (view.desired().order || CountVolumesInUse(view) > 0) return std::nullopt;
-  Plan wait = kReattachBlocked.Wait(
+  return kReattachBlocked.Wait<WaitingForUser>(
       "", "no PVC with the data of etcd cluster " + ToHex(view.cluster_id().value) + " is in use",
       "its PVCs to be restored, or an EtcdRestore from a backup; to start a new cluster instead, "
       "delete the EtcdCluster and create it without its " +
           std::string(api::kAnnotationPrefix) + " annotations");
-  wait.hopeless = true;
-  return wait;
 }
 
 Verdict SettleIdentity(const View& view) {

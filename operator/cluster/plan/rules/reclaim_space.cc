@@ -75,11 +75,9 @@ Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
     return kReclaim.WaitBriefly(view, "", std::string(kStoreIsFull) + "; its history was compacted",
                                 "the database to shrink");
   }
-  Plan wait = kReclaimStalled.Wait(
+  return kReclaimStalled.Wait<WaitingForUser>(
       "", std::string(kStoreIsFull) + ", and it is still too large after compaction",
       "keys to be deleted, or " + QuotaFieldsOf(view.spec()) + " to be raised");
-  wait.hopeless = true;
-  return wait;
 }
 
 }  // namespace

@@ -117,10 +117,8 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
   const std::string why = name + " restarts as the only member, with all of its data";
   const PodFacts* pod = survivor.pod();
   if (survivor.doomed && pod != nullptr) {
-    Plan wait = kRecover.Wait(
+    return kRecover.Wait<WaitingForUser>(
         name, why, "its data to be saved manually, because " + PendingDataLoss(survivor));
-    wait.hopeless = true;
-    return wait;
   }
   CreatePod alone = PodOf(view, survivor);
   alone.start = Start::kRecover;
@@ -137,7 +135,7 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
   }
   Plan wait =
       kRecover.WaitBriefly(view, name, why, "the member to become healthy: " + Symptom(survivor));
-  wait.hopeless = !FailureEvidence(view, survivor).empty();
+  if (!FailureEvidence(view, survivor).empty()) wait.outcome = WaitingForUser();
   if (HasLostItsData(view, survivor)) {
     wait.waiting_for += "; its data is lost too, so inspect the retained volumes: kubectl -n " +
                         view.desired().ns() + " get pvc -l " + std::string(api::kLabelCluster) +

@@ -56,7 +56,7 @@ Verdict RecreatePod(const View& view) {
     if (member.slot == nullptr || (member.leaving && !needed) || IsLeftBehind(member)) continue;
     if (member.leaving && (!member.volume() || member.volume()->retained)) continue;
     Verdict verdict = WaitIfRefused(view, ForMember(view, member));
-    if (verdict && verdict->next) return verdict;
+    if (verdict && verdict->step()) return verdict;
     if (verdict && !wait) wait = std::move(verdict);
   }
   return wait;

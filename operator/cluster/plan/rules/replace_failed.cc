@@ -224,12 +224,12 @@ Verdict ReplaceFailed(const View& view) {
   for (const MemberView& member : view.members()) {
     if (!member.voter() || member.healthy || member.leaving || member.slot == nullptr) continue;
     Verdict verdict = ReplaceUnhealthy(view, member);
-    if (verdict && verdict->next) return verdict;
+    if (verdict && verdict->step()) return verdict;
     if (verdict && !wait) wait = std::move(verdict);
   }
   if (const MemberView* doomed = NextDoomed(view)) {
     Verdict verdict = ReplaceDoomed(view, *doomed);
-    if (verdict->next || !wait) return verdict;
+    if (verdict->step() || !wait) return verdict;
   }
   return wait;
 }

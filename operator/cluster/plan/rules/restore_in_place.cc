@@ -31,9 +31,7 @@ constexpr PlanMaker kRestoreInPlace{kRestoreRule, api::Operation::kRestore};
 // Waits while no other rule may start or remove a member.
 Plan WaitExclusively(const std::string& member, const std::string& reason,
                      std::string waiting_for) {
-  Plan wait = kRestoreInPlace.Wait(member, reason, std::move(waiting_for));
-  wait.exclusive = true;
-  return wait;
+  return kRestoreInPlace.Wait<WaitingExclusively>(member, reason, std::move(waiting_for));
 }
 
 // Whether the volume was retained when a restore replaced this cluster, and is still usable.

@@ -83,7 +83,7 @@ Verdict EndPod(const View& view, const MemberView& member, PodSource source,
   }
   Verdict verdict =
       WaitIfRefused(view, kRoll.Act(step, member.name, why, {"CreatePod " + member.name}));
-  if (verdict->refused) {
+  if (verdict->IsRefused()) {
     verdict->reason += "; the current pod of " + member.name + " is not deleted";
   }
   return verdict;
@@ -149,9 +149,7 @@ Verdict Obstacle(const View& view, const MemberView& member, const std::string& 
 // What keeps the member from the current spec, whatever the gate says; nullopt: nothing.
 Verdict UpdateObstacle(const View& view, const MemberView& member, const std::string& why) {
   if (std::string first = UpgradePrerequisite(view); !first.empty()) {
-    Plan wait = kRoll.Wait(member.name, why, std::move(first));
-    wait.hopeless = true;
-    return wait;
+    return kRoll.Wait<WaitingForUser>(member.name, why, std::move(first));
   }
   if (!member.pod()->ready || !QuotaOutgrowsVolume(view, member)) return std::nullopt;
   // GrowVolumes reports the operation, or that it is paused.
@@ -209,13 +207,11 @@ int EaseOfRestart(const View& view, const MemberView& member) {
 Verdict TellOfFailure(const View& view) {
   if (view.desired().given_up.empty()) return std::nullopt;
   const api::UpdateStatus& update = view.desired().cluster.status.update;
-  Plan wait = kRollLater.Wait(
+  return kRollLater.Wait<WaitingForUser>(
       update.member,
       update.member + " failed with the new spec (" + update.reason +
           ") and was rolled back to the previous one; the other members were not updated",
       RollbackAdvice(view));
-  wait.hopeless = true;
-  return wait;
 }
 
 }  // namespace
@@ -223,7 +219,7 @@ Verdict TellOfFailure(const View& view) {
 Verdict Roll(const View& view) {
   if (Verdict remedy = CureByNewSpec(view)) return remedy;
   if (!view.formed() || !view.list_known()) return std::nullopt;
-  if (Verdict cancel = CancelUnneededBackup(view); cancel && cancel->next) return cancel;
+  if (Verdict cancel = CancelUnneededBackup(view); cancel && cancel->step()) return cancel;
   const MemberView* next = nullptr;
   for (const MemberView& member : view.members()) {
     if (!PendingRestart(view, member)) continue;

@@ -1,4 +1,4 @@
-// Rule, RulesInOrder: the operator's rules, one function and one file each, in the order in which
+// Rule: the operator's rules, one function and one file each, in the order in which
 // they are asked.
 //
 // A rule answers nothing (it does not apply), a plan with a step, a plan that waits, or a plan that
@@ -8,7 +8,6 @@
 #pragma once
 
 #include <optional>
-#include <span>
 
 #include "operator/cluster/plan/plan.h"
 #include "operator/cluster/plan/view.h"
@@ -47,7 +46,5 @@ Verdict ScaleDown(const View& view);
 Verdict ScaleUp(const View& view);
 Verdict Move(const View& view);
 Verdict Nothing(const View& view);
-
-std::span<const Rule> RulesInOrder();
 
 }  // namespace quorate::op::plan

@@ -44,12 +44,11 @@ Verdict PauseAfterVainJoin(const View& view, const PlanMaker& plans) {
   const api::EtcdMember* vain = FindFailedJoin(view);
   if (vain == nullptr) return std::nullopt;
   const Time next = *vain->spec.leave->time + kFailedJoinBackoff;
-  Plan wait = plans.Wait(vain->meta.name,
-                         vain->meta.name + " was removed again: " + vain->spec.leave->message,
-                         "the machines of the source cluster to reach addresses such as " +
-                             PeerUrl(view.desired(), vain->meta.name) +
-                             "; the next attempt is at " + api::FormatTime(next));
-  wait.hopeless = true;
+  Plan wait = plans.Wait<WaitingForUser>(
+      vain->meta.name, vain->meta.name + " was removed again: " + vain->spec.leave->message,
+      "the machines of the source cluster to reach addresses such as " +
+          PeerUrl(view.desired(), vain->meta.name) + "; the next attempt is at " +
+          api::FormatTime(next));
   wait.look_again = next;
   return wait;
 }

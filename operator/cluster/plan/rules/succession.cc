@@ -53,7 +53,7 @@ Verdict AwaitRetry(const View& view, const PlanMaker& plans, const MemberView& o
                          "the next attempt at " + api::FormatTime(RetryTime(*dropped)) +
                              ". To retry now: kubectl -n " + view.desired().ns() +
                              " delete etcdmember " + name);
-  wait.hopeless = WasNotPlaced(*dropped);
+  if (WasNotPlaced(*dropped)) wait.outcome = WaitingForUser();
   wait.look_again = RetryTime(*dropped);
   return wait;
 }

@@ -143,9 +143,8 @@ Verdict EnsureCertificatesOf(const View& view) {
     // Without them the first pod would never start. cert-manager issues them by itself, and nobody
     // tells the operator when it has.
     if (!view.formed() && view.spec().tls.mode == api::TlsMode::kCertManager) {
-      Plan wait = kSurroundings.Wait("", what, usable);
+      Plan wait = kSurroundings.Wait<WaitingExclusively>("", what, usable);
       wait.look_again = view.now() + std::chrono::seconds(3);
-      wait.exclusive = true;
       return wait;
     }
     if (!view.formed()) return kSurroundings.Stop(what, usable);
@@ -184,7 +183,7 @@ Verdict Find(const View& view) {
   for (const Rule part : {EnsureOwners, EnsureServicesOf, EnsureNetworkPolicyOf,
                           EnsureCertificatesOf, EnsureBudget, NamePod}) {
     Verdict verdict = WaitIfRefused(view, part(view));
-    if (verdict && verdict->next) return verdict;
+    if (verdict && verdict->step()) return verdict;
     if (verdict && !wait) wait = std::move(verdict);
   }
   return wait;

@@ -157,15 +157,14 @@ Verdict TotalLoss(const View& view) {
     return kTotalLoss.WaitBriefly(view, "", why,
                                   "EtcdRestore " + candidates.restore + " to complete" + how);
   }
-  Plan wait = kTotalLoss.Wait("", why + "; see docs/troubleshoot/total-data-loss.md",
-                              DescribeRestoreOptions(view));
+  Plan wait = kTotalLoss.Wait<WaitingForUser>(
+      "", why + "; see docs/troubleshoot/total-data-loss.md", DescribeRestoreOptions(view));
   if (!candidates.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
   if (backup != nullptr) {
     wait.waiting_for = "EtcdRestore " + candidates.restore +
                        " to be deleted, because it has already finished (" + candidates.message +
                        "); the cluster is then restored from this backup";
   }
-  wait.hopeless = true;
   return wait;
 }
 

@@ -26,9 +26,7 @@ constexpr const char* kUndoReason = "the cluster is reverting to its old members
 
 // Waits while no other rule may start or remove a member.
 Plan WaitForTermination(const PodFacts& pod, const std::string& reason) {
-  Plan wait = kUndo.Wait(pod.name, reason, PodDeletionWait(pod));
-  wait.exclusive = true;
-  return wait;
+  return kUndo.Wait<WaitingExclusively>(pod.name, reason, PodDeletionWait(pod));
 }
 
 bool IsAmong(const std::vector<model::FormerVolume>& volumes, const VolumeFacts* volume) {
@@ -219,7 +217,7 @@ Verdict UndoRecovery(const View& view) {
   if (!view.formed() || view.desired().order || former.voters == 0) return std::nullopt;
   if (Verdict apart = KeepApart(view)) return apart;
   Verdict change = IsUndoApproved(view) ? RevertToFormerMembers(view) : std::nullopt;
-  if (change && (change->next || change->exclusive)) return change;
+  if (change && change->IsFinal()) return change;
   Verdict back = RestartFormerMembers(view);
   return back ? std::move(back) : std::move(change);
 }

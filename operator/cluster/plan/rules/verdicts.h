@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <initializer_list>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,13 +24,14 @@ struct PlanMaker {
     Plan plan;
     plan.rule = rule;
     plan.operation = operation;
-    plan.next = std::move(step);
+    plan.outcome = std::move(step);
     plan.member = std::move(member);
     plan.reason = std::move(reason);
     plan.then = std::move(then);
     return plan;
   }
 
+  template <typename Outcome = Waiting>
   Plan Wait(std::string member, std::string reason, std::string waiting_for,
             std::optional<api::WaitReason> wait_reason = std::nullopt) const {
     Plan plan;
@@ -37,6 +39,7 @@ struct PlanMaker {
     plan.operation = operation;
     plan.member = std::move(member);
     plan.reason = std::move(reason);
+    plan.outcome = Outcome();
     plan.waiting_for = std::move(waiting_for);
     plan.wait_reason = wait_reason;
     return plan;
@@ -44,18 +47,17 @@ struct PlanMaker {
 
   // Waits for a change inside etcd. No watch reports it, so the operator looks again after a
   // second.
+  template <typename Outcome = Waiting>
   Plan WaitBriefly(const View& view, std::string member, std::string reason,
                    std::string waiting_for) const {
-    Plan plan = Wait(std::move(member), std::move(reason), std::move(waiting_for));
+    Plan plan = Wait<Outcome>(std::move(member), std::move(reason), std::move(waiting_for));
     plan.look_again = view.now() + std::chrono::seconds(1);
     return plan;
   }
 
   // Stops all rules until a person acts.
   Plan Stop(std::string reason, std::string waiting_for) const {
-    Plan plan = Wait("", std::move(reason), std::move(waiting_for));
-    plan.stopped = true;
-    return plan;
+    return Wait<Stopped>("", std::move(reason), std::move(waiting_for));
   }
 };
 
@@ -97,14 +99,14 @@ inline bool WaitsForItsVolume(const VolumeFacts& volume) {
 
 // Returns the verdict unchanged, or as a wait if the API server has refused its step in this pass.
 inline Verdict WaitIfRefused(const View& view, Verdict verdict) {
-  if (!verdict || !verdict->next) return verdict;
+  if (!verdict || !verdict->step()) return verdict;
   for (const Refusal& refusal : view.observed().refusals) {
-    if (refusal.step != NameOf(*verdict->next) || refusal.subject != SubjectOf(*verdict->next)) {
+    if (refusal.step != NameOf(*verdict->step()) ||
+        refusal.subject != SubjectOf(*verdict->step())) {
       continue;
     }
-    verdict->next.reset();
+    verdict->outcome = WaitingForUser();
     verdict->then.clear();
-    verdict->refused = true;
     verdict->wait_reason = api::WaitReason::kStepRefused;
     verdict->waiting_for = "Kubernetes to allow this step: " + refusal.why;
     break;
@@ -117,10 +119,22 @@ inline Verdict WaitIfRefused(const View& view, Verdict verdict) {
 inline bool IsMoreUrgent(const Plan& plan, const Plan& other) {
   const auto weight = [](const Plan& one) {
     if (one.operation == api::Operation::kBlocked) return 3;
-    if (one.refused) return 2;
+    if (one.IsRefused()) return 2;
     return one.operation == api::Operation::kNone ? 0 : 1;
   };
   return weight(plan) > weight(other);
+}
+
+// Asks the rules in order. Returns the first verdict that is final, or else the most urgent wait.
+inline Verdict AskInOrder(const View& view, std::initializer_list<Rule> rules) {
+  Verdict wait;
+  for (const Rule rule : rules) {
+    Verdict verdict = rule(view);
+    if (!verdict) continue;
+    if (verdict->IsFinal()) return verdict;
+    if (!wait || IsMoreUrgent(*verdict, *wait)) wait = std::move(verdict);
+  }
+  return wait;
 }
 
 inline std::string Count(int number, const char* noun) {

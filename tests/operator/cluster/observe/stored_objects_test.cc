@@ -106,7 +106,7 @@ TEST(StoredObjectsTest, TheClustersOfTheFirstReleaseKeepRunningUntouched) {
     ASSERT_EQ(observed.slots.size(), static_cast<std::size_t>(cluster->spec.replicas));
     const api::Time now = *cluster->meta.created + std::chrono::hours(1);
     const plan::Plan plan = plan::MakePlan(*desired, observed, now);
-    EXPECT_FALSE(plan.next) << plan::Describe(plan);
+    EXPECT_FALSE(plan.step()) << plan::Describe(plan);
     EXPECT_EQ(plan.waiting_for, "");
   }
 }
@@ -131,8 +131,8 @@ TEST(StoredObjectsTest, NoMemberMovesAndNoHistoryIsCompactedUntilTheSpecAsksForI
     return plan::MakePlan(desired, observed, now);
   };
   cluster.status.full_store.since = now - std::chrono::minutes(5);
-  EXPECT_FALSE(plan(false).next) << plan::Describe(plan(false));
-  EXPECT_FALSE(plan(true).next) << plan::Describe(plan(true));
+  EXPECT_FALSE(plan(false).step()) << plan::Describe(plan(false));
+  EXPECT_FALSE(plan(true).step()) << plan::Describe(plan(true));
   cluster.spec.scheduling.rebalance = cluster.spec.maintenance.no_space = api::Automation::kAuto;
   EXPECT_EQ(plan(false).operation, api::Operation::kMove);
   EXPECT_EQ(plan(true).operation, api::Operation::kMakeRoom);

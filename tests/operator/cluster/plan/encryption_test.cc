@@ -63,7 +63,7 @@ class SwitchedCluster {
     const Observed seen = Observe(desired);
     const Plan plan = MakePlan(desired, seen, now_);
     last_ = plan::Describe(plan);
-    if (plan.next) std::visit([&](const auto& step) { Do(step); }, *plan.next);
+    if (plan.step()) std::visit([&](const auto& step) { Do(step); }, *plan.step());
     Judge();
     now_ += seconds(15);
   }

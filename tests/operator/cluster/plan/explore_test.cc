@@ -216,12 +216,12 @@ bool RunWithMishap(World& world, int at, Mishap mishap, int later) {
   std::optional<Step> stale;
   for (int i = 0; i < 600; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.next && !(i == at && mishap == Mishap::kNotDone)) world.Do(*plan.next);
-    if (i == at && plan.next) stale = plan.next;
+    if (plan.step() && !(i == at && mishap == Mishap::kNotDone)) world.Do(*plan.step());
+    if (i == at && plan.step()) stale = *plan.step();
     const bool again = (mishap == Mishap::kDoneTwice && i == at) ||
                        (mishap == Mishap::kDoneLate && i == at + later);
     if (again && stale) world.Do(*stale, false);
-    if (!plan.next && world.IsConverged() && i > at + later) return true;
+    if (!plan.step() && world.IsConverged() && i > at + later) return true;
     world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
     world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
     world.Pass(PauseAfter(plan, world));
@@ -353,10 +353,10 @@ void Walk(std::uint64_t seed, bool returns = false) {
   int faults = 4;
   for (int i = 0; i < 250; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.next) old_steps.push_back(*plan.next);
+    if (plan.step()) old_steps.push_back(*plan.step());
     Trace(plan, world);
     const std::uint64_t dice = random() % 10;
-    if (plan.next && dice < 6) world.Do(*plan.next);
+    if (plan.step() && dice < 6) world.Do(*plan.step());
     if (old_steps.size() > kStaleSteps) old_steps.erase(old_steps.begin());
     if (dice == 9 && !old_steps.empty()) world.Do(old_steps[random() % old_steps.size()], false);
     Happen(world, random, faults);

@@ -14,11 +14,11 @@ using std::chrono::seconds;
 Plan PlanFor(World& world) {
   Observed seen = world.Observe();
   Plan plan = MakePlan(world.WhatIsDesired(), seen, world.now);
-  while (plan.next && world.Refuses(*plan.next)) {
-    const std::string refused = plan::Describe(*plan.next);
-    seen.refusals.push_back({NameOf(*plan.next), SubjectOf(*plan.next), "it is forbidden"});
+  while (plan.step() && world.Refuses(*plan.step())) {
+    const std::string refused = plan::Describe(*plan.step());
+    seen.refusals.push_back({NameOf(*plan.step()), SubjectOf(*plan.step()), "it is forbidden"});
     plan = MakePlan(world.WhatIsDesired(), seen, world.now);
-    if (plan.next && plan::Describe(*plan.next) == refused) break;
+    if (plan.step() && plan::Describe(*plan.step()) == refused) break;
   }
   // What the next pass remembers.
   world.cluster.status.plan.operation = plan.operation;
@@ -39,7 +39,7 @@ void Trace(const Plan& plan, const World& world) {
 
 std::chrono::seconds PauseAfter(const Plan& plan, const World& world) {
   constexpr seconds kUsual{5};
-  if (plan.next || !plan.look_again) return kUsual;
+  if (plan.step() || !plan.look_again) return kUsual;
   return std::max<seconds>(kUsual, *plan.look_again - world.now);
 }
 
@@ -47,8 +47,8 @@ bool Converge(World& world, int rounds) {
   for (int i = 0; i < rounds; ++i) {
     const Plan plan = PlanFor(world);
     Trace(plan, world);
-    if (plan.next) {
-      world.Do(*plan.next);
+    if (plan.step()) {
+      world.Do(*plan.step());
     } else if (world.IsConverged()) {
       return true;
     }

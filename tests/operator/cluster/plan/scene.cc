@@ -65,12 +65,12 @@ class Scene {
   // The PodDisruptionBudget is correct, unless the scene is about it.
   std::string Play() {
     Plan plan = MakePlan(desired_, observed_, kNow);
-    const auto* budget = plan.next ? std::get_if<SetDisruptionBudget>(&*plan.next) : nullptr;
+    const auto* budget = plan.step() ? std::get_if<SetDisruptionBudget>(&*plan.step()) : nullptr;
     if (budget && !cluster_.is_about_budget()) {
       observed_.budget = budget->min_available;
       plan = MakePlan(desired_, observed_, kNow);
     }
-    const auto* others = plan.next ? std::get_if<RecordFormerMembers>(&*plan.next) : nullptr;
+    const auto* others = plan.step() ? std::get_if<RecordFormerMembers>(&*plan.step()) : nullptr;
     if (others && cluster_.others_on_record()) {
       desired_.former = others->record;
       plan = MakePlan(desired_, observed_, kNow);

@@ -178,11 +178,11 @@ void Search::MakePass() {
         .last_client = Model::TimeOf(state.now - (state.old_protocol_client - 1U))};
   }
   plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
-  while (plan_.next && model_.Refuses(*plan_.next)) {
-    const std::string refused = plan::Describe(*plan_.next);
-    seen.refusals.push_back({NameOf(*plan_.next), SubjectOf(*plan_.next), "it is forbidden"});
+  while (plan_.step() && model_.Refuses(*plan_.step())) {
+    const std::string refused = plan::Describe(*plan_.step());
+    seen.refusals.push_back({NameOf(*plan_.step()), SubjectOf(*plan_.step()), "it is forbidden"});
     plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
-    if (plan_.next && plan::Describe(*plan_.next) == refused) break;
+    if (plan_.step() && plan::Describe(*plan_.step()) == refused) break;
   }
   RememberPass();
   if (model_.variant().has_endpoint) return;
@@ -195,8 +195,8 @@ void Search::MakePass() {
 void Search::RememberPass() {
   ModelState& state = model_.state;
   state.operation = static_cast<std::uint8_t>(plan_.operation);
-  state.plan_member = plan_.next ? Name{0} : symbols_.FindName(plan_.member);
-  state.plan_since = plan_.next ? 0 : Model::ModelTimeOf(plan_.since);
+  state.plan_member = plan_.step() ? Name{0} : symbols_.FindName(plan_.member);
+  state.plan_since = plan_.step() ? 0 : Model::ModelTimeOf(plan_.since);
   const Variant& variant = model_.variant();
   const View view(variant.desired, model_.seen(), Model::TimeOf(state.now));
   const api::UpdateStatus update = NextUpdate(view);
@@ -222,7 +222,7 @@ void Search::RememberFullStore(const View& view) {
 }
 
 bool Search::IsConverged() const {
-  if (plan_.next) return false;
+  if (plan_.step()) return false;
   const ModelState& state = model_.state;
   const bool runs =
       std::ranges::any_of(state, [](const MemberState& member) { return member.pod.created; });
@@ -280,7 +280,7 @@ bool Search::Take(Transition transition) {
   ModelState& state = model_.state;
   switch (transition) {
     case kOperatorStep:
-      return plan_.next && model_.Do(*plan_.next, /*fresh=*/true);
+      return plan_.step() && model_.Do(*plan_.step(), /*fresh=*/true);
     case kMinutesPass:
       model_.PassTime(std::chrono::minutes(7));
       return true;
@@ -299,8 +299,8 @@ bool Search::Take(Transition transition) {
       state.late = 0;
       return true;
     case kPlanLateStep:
-      if (!plan_.next || state.late != 0) return false;
-      state.late = symbols_.Put(*plan_.next, state.variant);
+      if (!plan_.step() || state.late != 0) return false;
+      state.late = symbols_.Put(*plan_.step(), state.variant);
       return true;
     default:
       break;
@@ -314,7 +314,8 @@ bool Search::Take(Transition transition) {
 std::string Search::DescribeTransition(Transition transition) const {
   switch (transition) {
     case kOperatorStep:
-      return "the operator: " + (plan_.next ? plan::Describe(*plan_.next) : std::string("waits"));
+      return "the operator: " +
+             (plan_.step() ? plan::Describe(*plan_.step()) : std::string("waits"));
     case kMinutesPass:
       return "minutes pass";
     case kHoursPass:
@@ -353,7 +354,7 @@ void Search::Visit(StateId id) {
   known_[id].converges = IsConverged();
   if (known_[id].converges) ++result_.converged;
   const std::size_t before = edges_.size();
-  if (plan_.next) Follow(id, kOperatorStep, false);
+  if (plan_.step()) Follow(id, kOperatorStep, false);
   const std::size_t moves = model_.moves();
   for (std::size_t i = 0; i < moves; ++i) {
     Follow(id, static_cast<Transition>(kFirstMove + i), false);

@@ -17,7 +17,7 @@ using std::chrono::seconds;
 void PassBy(World& world, int passes) {
   for (int i = 0; i < passes; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.next) world.Do(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
     world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
     world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
     world.Pass(seconds(5));
@@ -40,7 +40,7 @@ TEST(SelfHealingTest, ASpecWithWhichNoServerStartsCostsNoMemberAndNoQuorum) {
     EXPECT_TRUE(failed) << "it was tried";
     EXPECT_EQ(world.HealthyVoters(), replicas) << world.Describe() << Describe(PlanFor(world));
     EXPECT_EQ(world.names, members);
-    EXPECT_TRUE(PlanFor(world).hopeless);
+    EXPECT_TRUE(PlanFor(world).NeedsUser());
     world.cluster.spec.config.snapshot_count = 600;
     EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
     EXPECT_EQ(world.names, members);
@@ -96,7 +96,7 @@ TEST(SelfHealingTest, AfterATotalLossTheClusterIsRestoredAutomaticallyOnce) {
   EXPECT_EQ(Violations(world), "");
   lose_all();
   EXPECT_FALSE(Converge(world, 200)) << "the user must decide";
-  EXPECT_TRUE(PlanFor(world).hopeless) << Describe(PlanFor(world));
+  EXPECT_TRUE(PlanFor(world).NeedsUser()) << Describe(PlanFor(world));
   EXPECT_EQ(Violations(world), "");
 }
 

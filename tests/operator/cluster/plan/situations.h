@@ -14,7 +14,7 @@ namespace quorate::op::plan {
 inline void Operate(World& world, int passes) {
   for (int i = 0; i < passes; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.next) world.Do(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
     world.Settle();
   }
 }

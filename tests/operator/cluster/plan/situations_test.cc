@@ -96,7 +96,7 @@ TEST(ExploreTest, ADrainFinishesWithoutLosingQuorum) {
     world.Drain(node);
     for (int i = 0; i < 100; ++i) {
       const Plan plan = PlanFor(world);
-      if (plan.next) world.Do(*plan.next);
+      if (plan.step()) world.Do(*plan.step());
       world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
       world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
       world.Pass(seconds(5));
@@ -138,7 +138,7 @@ TEST(ExploreTest, VolumesReachTheSpecWhileTheQuorumServes) {
       world.cluster.spec.storage.size = {"16Gi"};
       for (int i = 0; i < 300; ++i) {
         const Plan plan = PlanFor(world);
-        if (plan.next) world.Do(*plan.next);
+        if (plan.step()) world.Do(*plan.step());
         world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
         world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
         world.Pass(seconds(5));
@@ -161,7 +161,7 @@ TEST(ExploreTest, ADatabaseFullOfLiveKeysWaitsUntilKeysAreDeleted) {
     world.Pass(seconds(5));
   }
   const Plan plan = PlanFor(world);
-  EXPECT_TRUE(plan.hopeless);
+  EXPECT_TRUE(plan.NeedsUser());
   EXPECT_NE(plan.waiting_for.find("keys to be deleted"), std::string::npos) << plan.waiting_for;
   world.FillStore(World::kQuota / 2);  // they are history now
   EXPECT_TRUE(Converge(world)) << Describe(PlanFor(world));
@@ -183,10 +183,10 @@ TEST(ExploreTest, ADeletionInAFullDatabaseIsCompactedWithinTwoMinutes) {
     const Time deleted = world.now;
     while (true) {
       const Plan plan = PlanFor(world);
-      ASSERT_FALSE(plan.hopeless) << Describe(plan);
-      const auto* compaction = plan.next ? std::get_if<CompactHistory>(&*plan.next) : nullptr;
+      ASSERT_FALSE(plan.NeedsUser()) << Describe(plan);
+      const auto* compaction = plan.step() ? std::get_if<CompactHistory>(&*plan.step()) : nullptr;
       if (compaction != nullptr && compaction->revision > before) break;
-      if (plan.next) world.Do(*plan.next);
+      if (plan.step()) world.Do(*plan.step());
       world.Pass(seconds(5));
       ASSERT_LE(world.now - deleted, minutes(2)) << Describe(plan);
     }
@@ -225,13 +225,13 @@ TEST(ExploreTest, AnEditThatKubernetesRejectsStopsNoMemberAndItsFixIsApplied) {
     world.cluster.spec.config.snapshot_count = 500;
     for (int i = 0; i < 40; ++i) {
       const Plan plan = PlanFor(world);
-      if (plan.next) world.Do(*plan.next);
+      if (plan.step()) world.Do(*plan.step());
       world.Settle();
       world.Pass(seconds(5));
       ASSERT_EQ(world.HealthyVoters(), replicas);
     }
     const Plan plan = PlanFor(world);
-    EXPECT_TRUE(plan.refused);
+    EXPECT_TRUE(plan.IsRefused());
     EXPECT_NE(plan.waiting_for.find("it is forbidden"), std::string::npos) << plan.waiting_for;
     world.refuses = false;
     EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
@@ -269,10 +269,10 @@ TEST(ExploreTest, LosingTwoOfThreeVolumesDeletesNothingAndSaysSo) {
   world.LoseVolume(world.names[1]);
   for (int i = 0; i < 50; ++i) {
     const Plan plan = PlanFor(world);
-    EXPECT_FALSE(plan.next && (std::holds_alternative<MemberRemove>(*plan.next) ||
-                               std::holds_alternative<DeleteVolume>(*plan.next) ||
-                               std::holds_alternative<MarkLeaving>(*plan.next)));
-    if (plan.next) world.Do(*plan.next);
+    EXPECT_FALSE(plan.step() && (std::holds_alternative<MemberRemove>(*plan.step()) ||
+                                 std::holds_alternative<DeleteVolume>(*plan.step()) ||
+                                 std::holds_alternative<MarkLeaving>(*plan.step())));
+    if (plan.step()) world.Do(*plan.step());
     world.Settle();
     world.Pass(minutes(1));
   }
@@ -289,8 +289,8 @@ TEST(ExploreTest, ADeletedClusterStopsItsPodsAndKeepsItsVolumes) {
   bool removed = false;
   for (int i = 0; i < 60 && !removed; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.next) world.Do(*plan.next);
-    removed = plan.next && std::holds_alternative<RemoveFinalizer>(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
+    removed = plan.step() && std::holds_alternative<RemoveFinalizer>(*plan.step());
     world.Settle();
   }
   EXPECT_TRUE(removed);

@@ -192,7 +192,7 @@ bool World::IsConverged() {
   Enter();
   if (!model_.HasDesiredSize()) return false;
   const Plan plan = MakePlan(WhatIsDesired(), Observe(), now);
-  return !plan.next && plan.waiting_for.empty();
+  return !plan.step() && plan.waiting_for.empty();
 }
 
 }  // namespace quorate::op::plan

@@ -32,7 +32,7 @@ void Advance(World& world, int passes = 200) {
     const plan::Observed seen = world.Observe();
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
     world.cluster.status = MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
-    if (plan.next) world.Do(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
     world.Settle();
     world.Pass(seconds(1));
     if (world.IsConverged()) return;
@@ -83,8 +83,8 @@ TEST(StatusTest, ForMakingTheSeedsPodAgainNoQuorumIsCalledLost) {
     const plan::Observed seen = world.Observe();
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
     Look(world);
-    if (plan.next) world.Do(*plan.next);
-    if (plan.next && std::holds_alternative<plan::DeletePod>(*plan.next)) {
+    if (plan.step()) world.Do(*plan.step());
+    if (plan.step() && std::holds_alternative<plan::DeletePod>(*plan.step())) {
       restarted = true;
       const api::ClusterStatus stopping = Look(world);
       EXPECT_EQ(StatusOf(stopping, "QuorumLost"), "False");
@@ -314,7 +314,7 @@ TEST(StatusTest, APlannedRestartThatDoesNotComeBackInTimeIsDegraded) {
   for (int i = 0; i < 10 && (restarted.empty() || world.HealthyVoters() < 3); ++i) {
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
     restarted = Look(world).operation.value().member;
-    if (plan.next) world.Do(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
     world.Settle();
   }
   ASSERT_TRUE(world.Silence(restarted));
@@ -393,7 +393,7 @@ TEST(StatusTest, ZeroReplicasAreReadyOnceThePodsAreGone) {
   EXPECT_EQ(Look(world).phase, "Hibernating") << "clients are still served";
   for (int i = 0; i < 10; ++i) {
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
-    if (plan.next) world.Do(*plan.next);
+    if (plan.step()) world.Do(*plan.step());
     world.Settle();
   }
   const api::ClusterStatus status = Look(world);
@@ -415,7 +415,7 @@ TEST(StatusTest, SinceIsKeptWhileTheStepIsTheSame) {
   world.Pass(minutes(3));
   EXPECT_EQ(Look(world).plan.since, first.plan.since);
   const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
-  world.Do(*plan.next);
+  world.Do(*plan.step());
   EXPECT_EQ(Look(world).plan.since, world.now);
 }
 
