@@ -1716,6 +1716,13 @@ spec:
                       type: string
                       format: date-time
                       description: When the operation started.
+                history:
+                  type: object
+                  description: >-
+                    The operator's record of the cluster's timelines, restores and recoveries. Its field version names
+                    the format. Unset if the cluster has had none of them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-map-type: atomic
                 plan:
                   title: PlanStatus
                   type: object
@@ -1781,6 +1788,7 @@ spec:
                         - Backup
                         - StepRefused
                         - StepFailed
+                        - HistoryUnreadable
                     next:
                       type: string
                       description: A description of the steps that follow.

@@ -66,14 +66,9 @@ inline constexpr std::string_view kAnnotationInitialCluster = "quorate.dev/initi
 // On the EtcdCluster, from a person: the cluster's own UID. It may go on from the member that is
 // left, after its quorum was lost for good. Counts for one recovery.
 inline constexpr std::string_view kAnnotationRecover = "quorate.dev/recover";
-// On the EtcdCluster: when it last went on from one member (RecoveredAt in restore_record.h).
-inline constexpr std::string_view kAnnotationRecovered = "quorate.dev/recovered-at";
-
-// On the EtcdCluster: an approved return to an earlier state that the operator has to carry out,
-// and the record of those that it has carried out (restore_record.h).
-inline constexpr std::string_view kAnnotationRestore = "quorate.dev/restore";
-inline constexpr std::string_view kAnnotationIncarnation = "quorate.dev/incarnation";
-// On a volume that is kept after such a return: the UID of the EtcdRestore.
+// The same for one undo of such a recovery.
+inline constexpr std::string_view kAnnotationUndoRecovery = "quorate.dev/undo-recovery";
+// On a volume that is kept after a restore: the UID of the EtcdRestore.
 inline constexpr std::string_view kAnnotationKeptFor = "quorate.dev/kept-for";
 
 // On the EtcdCluster, from a person: the revision of the spec (status.plan.waitingFor names it)
@@ -83,10 +78,8 @@ inline constexpr std::string_view kAnnotationUpdate = "quorate.dev/update";
 // On the EtcdCluster, once TLS was switched on or off while it ran: how far that is (encryption.h).
 inline constexpr std::string_view kAnnotationEncryption = "quorate.dev/encryption";
 
-// On the EtcdCluster: the backup that spec.bootstrap.restore took, and a newer restore point that
-// the store had for a cluster of this name, as the JSON of an EtcdRestore's spec.source. A user
-// removes the second to acknowledge it.
-inline constexpr std::string_view kAnnotationRestoredFrom = "quorate.dev/restored-from";
+// On the EtcdCluster: a restore point that is newer than what spec.bootstrap.restore took, as the
+// JSON of an EtcdRestore's spec.source. A user removes it to acknowledge it.
 inline constexpr std::string_view kAnnotationNewerBackup = "quorate.dev/newer-backup";
 
 // On the EtcdCluster: "true" from before its NetworkPolicy is made until after it is deleted.

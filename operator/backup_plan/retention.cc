@@ -30,9 +30,9 @@ Backup ToRetentionBackup(const api::EtcdBackup& run) {
 
 // The cluster IDs that restores have replaced are on record, newest last; the current one is not.
 // Each ID has two eras, because a quorum recovery also sets the revision back.
-std::ptrdiff_t EraOf(const api::EtcdBackup& run, const model::Incarnation& incarnation,
+std::ptrdiff_t EraOf(const api::EtcdBackup& run, const model::LastRestore& last_restore,
                      std::optional<Time> recovered) {
-  const std::vector<std::string>& past = incarnation.past;
+  const std::vector<std::string>& past = last_restore.past;
   const bool later = recovered && run.status.completion_time >= recovered;
   return 2 * (std::ranges::find(past, run.status.cluster_id) - past.begin()) + (later ? 1 : 0);
 }
@@ -97,10 +97,10 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
   std::vector<Backup> good;
   std::vector<Backup> failed;
   const std::optional<Time> served = LastDueTime(runs);
-  const model::Incarnation incarnation = model::IncarnationOf(cluster);
-  const std::optional<Time> recovered = model::RecoveredAt(cluster);
+  const model::LastRestore last_restore = model::HistoryOf(cluster).last_restore;
+  const std::optional<Time> recovered = model::HistoryOf(cluster).recovered_at;
   const std::string timeline = model::CurrentTimelineId(cluster);
-  const auto eras = 2 * (std::ssize(incarnation.past) + 1);  // EraOf() is less than this
+  const auto eras = 2 * (std::ssize(last_restore.past) + 1);  // EraOf() is less than this
   for (const api::EtcdBackup& run : runs) {
     if (run.meta.deleted || !run.status.completion_time) continue;
     // With a selector, the newest run is the only record that its time was served.
@@ -116,7 +116,7 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     if (run.status.obstacle)
       good.back().verification = verifying ? Verification::kDamaged : Backup{}.verification;
     const bool current = IsOnTimeline(run, cluster, timeline);
-    good.back().era = EraOf(run, incarnation, recovered) + (current ? eras : 0);
+    good.back().era = EraOf(run, last_restore, recovered) + (current ? eras : 0);
     // Revisions of different timelines cannot be compared, so among the older ones only the time
     // counts. Recoveries by operator 0.2.0 have no timeline, and only the last one is on record.
     const bool before_recovery = recovered && run.status.completion_time < recovered;

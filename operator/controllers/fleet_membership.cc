@@ -7,6 +7,7 @@
 #include "operator/controllers/listing.h"
 #include "operator/kube/api_error.h"
 #include "operator/model/fleet_defaults.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -66,6 +67,8 @@ Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster c
 
 Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& object) {
   api::EtcdCluster cluster = TRY(api::FromJson<api::EtcdCluster>(object));
+  // With a copy in the status, backups go on while the cluster is stalled.
+  if (cluster.status.history.json.empty()) TRY(model::ReadHistory(cluster));
   FleetCluster read = TRY(ReadClusterOfFleet(cached, std::move(cluster)));
   return std::move(read.cluster);
 }

@@ -13,9 +13,9 @@ bool IsSource(const api::EtcdBackup& backup, const api::RestoreSpec& source) {
 
 AbandonedBackups::AbandonedBackups(const api::EtcdCluster& cluster,
                                    const std::vector<api::EtcdBackup>& backups)
-    : incarnation_(IncarnationOf(cluster)) {
-  const auto& source = incarnation_.source;
-  if (!source || incarnation_.past.empty()) return;
+    : last_restore_(HistoryOf(cluster).last_restore) {
+  const auto& source = last_restore_.source;
+  if (!source || last_restore_.past.empty()) return;
   const auto taken = std::ranges::find_if(
       backups, [&](const api::EtcdBackup& backup) { return IsSource(backup, *source); });
   time_ = source->time;
@@ -24,13 +24,13 @@ AbandonedBackups::AbandonedBackups(const api::EtcdCluster& cluster,
     line_ = taken->status.cluster_id;
     if (!time_ && revision_ == 0) time_ = taken->status.completion_time;
   } else if (time_ || revision_ != 0) {  // a point in time in the archive
-    line_ = incarnation_.past.back();
+    line_ = last_restore_.past.back();
   }
 }
 
 bool AbandonedBackups::Has(const api::EtcdBackup& backup) const {
   const api::BackupStatus& status = backup.status;
-  if (!IsPast(incarnation_, status.cluster_id)) return false;
+  if (!IsPast(last_restore_, status.cluster_id)) return false;
   if (status.cluster_id != line_) return true;
   if (revision_ != 0) return status.revision > revision_;
   return !time_ || !status.completion_time || *status.completion_time > *time_;

@@ -32,7 +32,7 @@ class AbandonedBackups {
   bool Has(const api::EtcdBackup& backup) const;
 
  private:
-  Incarnation incarnation_;
+  LastRestore last_restore_;
   std::string line_;  // ID of the cluster that the restore point belongs to, or empty
   std::optional<api::PreciseTime> time_;  // of the restore point; nullopt if unknown
   std::int64_t revision_ = 0;             // of the restore point; 0 if unknown

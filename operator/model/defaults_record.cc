@@ -30,7 +30,7 @@ Defaults DefaultsOf(const api::EtcdCluster& cluster) {
   }
   if (!recorded.empty()) return Defaults::kSecond;
   const bool has_served =
-      !RecordedClusterId(cluster).empty() || !IncarnationOf(cluster).restores.empty();
+      !RecordedClusterId(cluster).empty() || !HistoryOf(cluster).last_restore.restores.empty();
   return has_served ? Defaults::kFirst : Defaults::kSecond;
 }
 

@@ -4,77 +4,71 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::model {
 namespace {
 
-using backup_contract::Timeline;
-
-constexpr const char* kCauseUndo = "Undo";
-constexpr const char* kCauseUndoRecovery = "UndoRecovery";
 constexpr std::size_t kTimelinesMax = 16;  // the backup store keeps the older ones
 constexpr std::size_t kTimelineIdBytes = 6;
 
-AnnotationChanges Branch(const api::EtcdCluster& cluster, Timeline next, api::Time now) {
-  next.parent = CurrentTimelineId(cluster);
-  next.start = api::FormatTime(now);
-  // The UID keeps the IDs of two copies of one cluster apart.
-  const std::string digest = Sha256::Of(cluster.meta.uid + backup_contract::FormatTimeline(next));
-  next.id = ToHex(std::string_view(digest).substr(0, kTimelineIdBytes));
-  std::vector<Timeline> timelines = TimelinesOf(cluster);
-  timelines.push_back(std::move(next));
-  if (timelines.size() > kTimelinesMax) timelines.erase(timelines.begin());
-  return {{std::string(kAnnotationTimelines), backup_contract::FormatTimelines(timelines)}};
+std::string NewestId(const std::vector<Timeline>& timelines) {
+  return timelines.empty() ? backup_contract::kInitialTimeline : timelines.back().id;
 }
 
 }  // namespace
 
 std::vector<Timeline> TimelinesOf(const api::EtcdCluster& cluster) {
-  const auto found = cluster.meta.annotations.find(std::string(kAnnotationTimelines));
-  if (found == cluster.meta.annotations.end()) return {};
-  auto timelines = backup_contract::ParseTimelines(found->second);
-  return timelines.ok() ? *std::move(timelines) : std::vector<Timeline>();
+  History history = HistoryOf(cluster);
+  const bool is_restoring = history.last_restore.source && RecordedClusterId(cluster).empty();
+  if (is_restoring && !history.timelines.empty()) history.timelines.pop_back();
+  return std::move(history.timelines);
 }
 
 std::string CurrentTimelineId(const api::EtcdCluster& cluster) {
-  const std::vector<Timeline> timelines = TimelinesOf(cluster);
-  return timelines.empty() ? backup_contract::kInitialTimeline : timelines.back().id;
+  return NewestId(HistoryOf(cluster).timelines);
 }
 
 std::optional<api::Time> BranchTimeOf(const api::EtcdCluster& cluster) {
-  const std::vector<Timeline> timelines = TimelinesOf(cluster);
-  return timelines.empty() ? RecoveredAt(cluster) : api::ParseTime(timelines.back().start);
+  const History history = HistoryOf(cluster);
+  return history.timelines.empty() ? history.recovered_at
+                                   : api::ParseTime(history.timelines.back().start);
 }
 
-AnnotationChanges BranchForRestore(const api::EtcdCluster& cluster, const RestoreOrder& order,
-                                   api::Time now) {
-  return Branch(cluster,
-                {.cause = order.source ? backup_contract::kCauseRestore : kCauseUndo,
-                 .branch_revision = order.source_revision,
-                 .source = order.source_path},
-                now);
+void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now) {
+  std::vector<Timeline>& timelines = history.timelines;
+  next.parent = NewestId(timelines);
+  next.start = api::FormatTime(now);
+  // The UID keeps the IDs of two copies of one cluster apart.
+  const std::string digest = Sha256::Of(uid + backup_contract::FormatTimeline(next));
+  next.id = ToHex(std::string_view(digest).substr(0, kTimelineIdBytes));
+  timelines.push_back(std::move(next));
+  if (timelines.size() > kTimelinesMax) timelines.erase(timelines.begin());
 }
 
-AnnotationChanges BranchForBootstrap(const api::EtcdCluster& cluster, const std::string& source,
-                                     api::Time now) {
-  if (!TimelinesOf(cluster).empty()) return {};
-  return Branch(cluster, {.cause = backup_contract::kCauseRestore, .source = source}, now);
+void StartRecoveryTimeline(History& history, const std::string& uid, api::Time now) {
+  history.recovered_at = now;
+  const std::vector<Timeline>& timelines = history.timelines;
+  const bool exists = history.former.since && !timelines.empty() &&
+                      timelines.back().cause == backup_contract::kCauseQuorumRecovery &&
+                      api::ParseTime(timelines.back().start) >= history.former.since;
+  if (!exists) StartTimeline(history, uid, {.cause = backup_contract::kCauseQuorumRecovery}, now);
 }
 
-AnnotationChanges BranchForRecovery(const api::EtcdCluster& cluster, api::Time now) {
-  const std::vector<Timeline> timelines = TimelinesOf(cluster);
-  const std::optional<api::Time> began = FormerMembersOf(cluster).since;
-  if (began && !timelines.empty() &&
-      timelines.back().cause == backup_contract::kCauseQuorumRecovery &&
-      api::ParseTime(timelines.back().start) >= began) {
-    return {};
+std::optional<std::int64_t> RevisionsSince(const std::vector<Timeline>& timelines,
+                                           std::int64_t newest, const std::string& timeline,
+                                           std::int64_t revision) {
+  std::int64_t count = 0;
+  std::string current = NewestId(timelines);
+  for (auto fork = timelines.rbegin(); fork != timelines.rend() && current != timeline; ++fork) {
+    if (fork->id != current) continue;
+    if (fork->start_revision == 0 || newest < fork->start_revision) return std::nullopt;
+    count += newest - fork->start_revision;
+    newest = fork->branch_revision;
+    current = fork->source_timeline;
   }
-  return Branch(cluster, {.cause = backup_contract::kCauseQuorumRecovery}, now);
-}
-
-AnnotationChanges BranchForUndoOfRecovery(const api::EtcdCluster& cluster, api::Time now) {
-  return Branch(cluster, {.cause = kCauseUndoRecovery}, now);
+  if (current != timeline || newest < revision) return std::nullopt;
+  return count + newest - revision;
 }
 
 }  // namespace quorate::op::model

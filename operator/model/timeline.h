@@ -1,10 +1,9 @@
 // Timelines: the record of every event that forked an EtcdCluster's history.
 //
-// A restore, an undo and a quorum recovery each start a timeline. The record is an annotation, so
-// it survives when the EtcdCluster is re-created from a saved manifest. Backup and archive pods
-// copy it into the backup store.
+// A restore, an undo and a quorum recovery each start a timeline. Backup and archive pods copy the
+// entries from the History into the backup store.
 //
-// Invariants: an entry is written before the new members accept a write, and never changes.
+// Invariants: an entry is complete before the new members accept a write, and never changes then.
 // Thread: pure.
 #pragma once
 
@@ -19,7 +18,8 @@
 
 namespace quorate::op::model {
 
-inline constexpr std::string_view kAnnotationTimelines = "quorate.dev/timelines";
+inline constexpr const char* kCauseUndo = "Undo";
+inline constexpr const char* kCauseUndoRecovery = "UndoRecovery";
 
 // On a base backup, which the operator takes automatically: the name of the cluster.
 inline constexpr std::string_view kLabelBaseBackup = "quorate.dev/base-backup";
@@ -28,23 +28,22 @@ inline bool IsBaseBackup(const api::EtcdBackup& backup) {
   return backup.meta.labels.contains(std::string(kLabelBaseBackup));
 }
 
-// The most recent timelines, oldest first. Empty if the cluster has never branched.
+// The most recent timelines, oldest first, without that of a restore that is not serving yet.
 std::vector<backup_contract::Timeline> TimelinesOf(const api::EtcdCluster& cluster);
 std::string CurrentTimelineId(const api::EtcdCluster& cluster);
 // When the current timeline started. nullopt: the cluster has never branched, or an operator from
 // before timelines restored it.
 std::optional<api::Time> BranchTimeOf(const api::EtcdCluster& cluster);
 
-// Each of these returns the annotation that starts a timeline at `now`.
+// Appends `next`, with its ID, parent and start. `uid` is the cluster's.
+void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now);
+// Appends nothing if this recovery has its timeline already: the survivor may need several pods.
+void StartRecoveryTimeline(History& history, const std::string& uid, api::Time now);
 
-// For the restore or the undo that the order asks for.
-AnnotationChanges BranchForRestore(const api::EtcdCluster& cluster, const RestoreOrder& order,
-                                   api::Time now);
-// For a new cluster that was restored from `source`. Empty if the cluster has a timeline already.
-AnnotationChanges BranchForBootstrap(const api::EtcdCluster& cluster, const std::string& source,
-                                     api::Time now);
-// Empty if this recovery has its timeline already: the surviving member may need several pods.
-AnnotationChanges BranchForRecovery(const api::EtcdCluster& cluster, api::Time now);
-AnnotationChanges BranchForUndoOfRecovery(const api::EtcdCluster& cluster, api::Time now);
+// How many revisions a cluster at revision `newest` has written since `revision` of `timeline`. The
+// jump at a restore does not count. nullopt: that point is not a known ancestor.
+std::optional<std::int64_t> RevisionsSince(const std::vector<Timeline>& timelines,
+                                           std::int64_t newest, const std::string& timeline,
+                                           std::int64_t revision);
 
 }  // namespace quorate::op::model

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
@@ -8,12 +9,12 @@
 #include "foundation/base/json_text.h"
 #include "foundation/base/restored_hash.h"
 #include "operator/api/names.h"
+#include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/steps.h"
-#include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
@@ -26,14 +27,8 @@ constexpr std::chrono::minutes kHashPatience{10};
 // Changes annotations of the cluster. Fails if the cluster has changed since it was read.
 Status WriteRecord(const Context& context, const api::EtcdCluster& cluster,
                    const model::AnnotationChanges& changes) {
-  kube::Json annotations = kube::Json::object();
-  for (const auto& [key, value] : changes) {
-    annotations[key] = value ? kube::Json(*value) : kube::Json();
-  }
-  return context.Merge(
-      kube::resources::kEtcdClusters, cluster.meta.name,
-      {{"metadata",
-        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}});
+  TRY(AnnotateCluster(context.kube, cluster, changes));
+  return {};
 }
 
 // How the keys of the restored member differ from those that the trial restored, as a sentence; "":
@@ -63,31 +58,45 @@ api::Time WallSeconds(const Context& context) {
   return std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
 }
 
-// The location of the backup that `source` names; "": its EtcdBackup is gone.
-Result<std::string> LocationOf(const Context& context, const api::RestoreSpec& source) {
-  if (!source.backup_ref) return source.path;
-  const auto backup = TRY(kube::FindObject(context.kube, kube::resources::kEtcdBackups,
-                                           context.Ref(source.backup_ref->name)));
-  return backup ? kube::Text(*backup, "/status/location") : "";
-}
-
-// Which backup spec.bootstrap.restore took, and whether the store had a newer one. An EtcdRestore
-// shows both in its own status.
-model::AnnotationChanges RecordOfRestoredBackup(const Context& context) {
-  model::AnnotationChanges changes;
-  if (!context.desired.incarnation.restore.empty()) return changes;
+// Completes the timeline from what the first member has restored. For spec.bootstrap.restore, it
+// also records whether the store had newer data; an EtcdRestore shows that in its own status.
+model::AnnotationChanges RecordRestoredBackup(const Context& context, model::History history) {
+  const auto seed = std::ranges::find_if(
+      context.observed.slots, [](const plan::Slot& slot) { return slot.pod.has_value(); });
+  const plan::PodFacts pod = seed == context.observed.slots.end() ? plan::PodFacts() : *seed->pod;
   const plan::RestoreSource& source = context.observed.restore;
-  std::string store = source.store_name;
-  for (const plan::Slot& slot : context.observed.slots) {
-    if (!slot.pod || slot.pod->restored_backup.empty()) continue;
-    if (!slot.pod->restored_copy.empty() && !source.copy_store.empty()) store = source.copy_store;
-    changes[std::string(api::kAnnotationRestoredFrom)] = slot.pod->restored_backup;
+  if (history.timelines.empty() || history.last_restore.restore.empty()) {
+    model::StartTimeline(history, context.desired.uid(),
+                         {.cause = backup_contract::kCauseRestore, .source = source.path},
+                         WallSeconds(context));
   }
-  if (const auto& newer = context.observed.identity.newer_backup) {
-    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(kube::Json{
-        {"storeRef", {{"name", store}}}, {"path", newer->path}, {"revision", newer->revision}});
+  if (const model::Timeline& fork = pod.restore.fork; fork.start_revision != 0) {
+    model::Timeline& timeline = history.timelines.back();
+    timeline.source = fork.source;
+    timeline.source_timeline = fork.source_timeline;
+    timeline.branch_revision = fork.branch_revision;
+    timeline.start_revision = fork.start_revision;
+  }
+  if (!history.last_restore.restore.empty()) return model::WriteHistory(history);
+  history.restored_from = pod.restored_backup;
+  model::AnnotationChanges changes = model::WriteHistory(history);
+  if (context.observed.identity.newer_backup) {
+    const api::RestoreSpec& newer = *context.observed.identity.newer_backup;
+    const bool is_copy = !pod.restored_copy.empty() && !source.copy_store.empty();
+    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(
+        kube::Json{{"storeRef", {{"name", is_copy ? source.copy_store : source.store_name}}},
+                   {"path", newer.path},
+                   {"revision", newer.revision}});
   }
   return changes;
+}
+
+Status RecordFailure(const Context& context, const api::EtcdCluster& cluster,
+                     const std::string& reason, const std::string& message) {
+  model::History history = TRY(model::ReadHistory(cluster));
+  history.last_restore.failure_reason = reason;
+  history.last_restore.failure = message;
+  return WriteRecord(context, cluster, model::WriteHistory(history));
 }
 
 }  // namespace
@@ -98,21 +107,23 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const std::string id = ToHex(step.cluster_id.value);
   const std::string key(api::kAnnotationClusterId);
-  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  const model::History history = TRY(model::ReadHistory(cluster));
+  const model::LastRestore& last_restore = history.last_restore;
   // A cluster that returned before its id was on record has no past: the id is that of before.
-  const bool returned = incarnation.restore != context.desired.incarnation.restore;
-  if (returned || model::IsPast(incarnation, id)) {
+  const bool returned = last_restore.restore != context.desired.history.last_restore.restore;
+  if (returned || model::IsPast(last_restore, id)) {
     return OutOfDate("cluster " + id + " was replaced by a restore");
   }
   const auto present = cluster.meta.annotations.find(key);
-  if (present != cluster.meta.annotations.end() && !model::IsPast(incarnation, present->second)) {
+  if (present != cluster.meta.annotations.end() && !model::IsPast(last_restore, present->second)) {
     if (present->second == id) return {};
     return OutOfDate("the cluster ID is recorded as " + present->second + ", not " + id);
   }
-  if (step.newborn && !incarnation.content_hash.empty()) {
-    const std::string difference = TRY(FindDifference(context, incarnation.content_hash));
+  if (!last_restore.failure.empty()) return OutOfDate("the restore has failed");
+  if (step.newborn && !last_restore.content_hash.empty()) {
+    const std::string difference = TRY(FindDifference(context, last_restore.content_hash));
     if (!difference.empty()) {
-      return WriteRecord(context, cluster, model::RejectRestoredData(cluster, difference));
+      return RecordFailure(context, cluster, "RestoredDiffers", difference);
     }
   }
   model::AnnotationChanges changes = {
@@ -120,9 +131,7 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
       {std::string(api::kAnnotationDefaults), model::DefaultsRecord(cluster, step.newborn)}};
   const auto& bootstrap = context.desired.spec().bootstrap;
   if (step.newborn && bootstrap && bootstrap->restore) {
-    const std::string source = TRY(LocationOf(context, *bootstrap->restore));
-    changes.merge(model::BranchForBootstrap(cluster, source, WallSeconds(context)));
-    changes.merge(RecordOfRestoredBackup(context));
+    changes.merge(RecordRestoredBackup(context, history));
   }
   return WriteRecord(context, cluster, changes);
 }
@@ -146,11 +155,7 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
                        " still exists");
     }
   }
-  model::AnnotationChanges changes = TRY(model::BeginIncarnation(cluster, step.restore));
-  if (const auto order = model::OrderOf(cluster)) {
-    changes.merge(model::BranchForRestore(cluster, *order, WallSeconds(context)));
-  }
-  changes[std::string(model::kAnnotationUndoRecovery)] = std::nullopt;  // it was about this cluster
+  const auto changes = TRY(model::BeginRestore(cluster, step.restore, WallSeconds(context)));
   return WriteRecord(context, cluster, changes);
 }
 
@@ -158,18 +163,20 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
 // the cluster has left behind. Revisions that were lost are given again from the take-over on, so
 // backups must know its time.
 Status Do(const Context& context, const plan::RecordFormerMembers& step) {
-  model::AnnotationChanges changes = {
-      {std::string(model::kAnnotationFormerMembers), model::RecordOfFormerMembers(step.record)}};
+  model::History history = context.desired.history;
+  history.former = step.record;
+  model::AnnotationChanges changes;
   if (step.takes_over) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),
                                             api::MemberSelector(context.desired.identity())));
     if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " still exists");
     const api::Time now = WallSeconds(context);
-    changes.merge(model::BranchForUndoOfRecovery(context.desired.cluster, now));
-    changes[std::string(api::kAnnotationRecovered)] = api::FormatTime(now);
+    model::StartTimeline(history, context.desired.uid(), {.cause = model::kCauseUndoRecovery}, now);
+    history.recovered_at = now;
     changes[std::string(api::kAnnotationRecover)] = std::nullopt;
-    changes[std::string(model::kAnnotationUndoRecovery)] = std::nullopt;
+    changes[std::string(api::kAnnotationUndoRecovery)] = std::nullopt;
   }
+  changes.merge(model::WriteHistory(history));
   return WriteRecord(context, context.desired.cluster, changes);
 }
 

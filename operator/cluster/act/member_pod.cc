@@ -135,7 +135,8 @@ Json RestoreContainer(const Context& context, const plan::CreatePod& step,
                     {"securityContext", RestrictedContainer()},
                     {"terminationMessagePolicy", "FallbackToLogsOnError"},
                     {"volumeMounts", DataMounts()}};
-  if (desired.incarnation.restore.empty()) {  // an EtcdRestore has looked for newer data itself
+  if (desired.history.last_restore.restore
+          .empty()) {  // an EtcdRestore has looked for newer data itself
     container["env"].push_back({{"name", backup_contract::kTargetClusterVariable},
                                 {"value", desired.ns() + "/" + desired.name()}});
   }

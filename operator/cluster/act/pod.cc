@@ -2,13 +2,14 @@
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/admission.h"
+#include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/member_pod.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/cluster/act/steps.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/served_spec.h"
 #include "operator/model/timeline.h"
@@ -26,7 +27,7 @@ Status MayForm(const Context& context) {
   if (!model::RecordedClusterId(cluster).empty())
     return OutOfDate("the cluster is already bootstrapped");
   // A return to an earlier state begins with a backup, however the cluster began.
-  const bool returns = !model::IncarnationOf(cluster).restore.empty();
+  const bool returns = !model::HistoryOf(cluster).last_restore.restore.empty();
   const auto& bootstrap = cluster.spec.bootstrap;
   const bool joins = bootstrap && bootstrap->migrate_from && !returns;
   return joins ? Status(OutOfDate("the cluster joins an existing one")) : Status();
@@ -37,10 +38,10 @@ Status MayForm(const Context& context) {
 Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const std::string id = ToHex(step.cluster_id.value);
-  if (model::IsPast(model::IncarnationOf(cluster), id)) {
+  if (model::IsPast(model::HistoryOf(cluster).last_restore, id)) {
     return OutOfDate("cluster " + id + " was replaced by a restore");
   }
-  const model::FormerMembers former = model::FormerMembersOf(cluster);
+  const model::FormerMembers former = model::HistoryOf(cluster).former;
   if (former.volumes.empty()) return {};
   const std::string name = api::VolumeName(step.slot);
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));
@@ -69,12 +70,10 @@ Status KeepsItsData(const Context& context, const std::string& member) {
 Status RecordRecovery(const Context& context) {
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
-  Json annotations = {{std::string(api::kAnnotationRecovered), api::FormatTime(now)}};
-  for (const auto& [key, value] : model::BranchForRecovery(cluster, now)) annotations[key] = *value;
-  return context.Merge(
-      resources::kEtcdClusters, context.desired.name(),
-      {{"metadata",
-        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}});
+  model::History history = TRY(model::ReadHistory(cluster));
+  model::StartRecoveryTimeline(history, cluster.meta.uid, now);
+  TRY(AnnotateCluster(context.kube, cluster, model::WriteHistory(history)));
+  return {};
 }
 
 // The store with a copy of the backup that is restored; nullopt: there is none. Whatever is wrong

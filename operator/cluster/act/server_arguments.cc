@@ -97,7 +97,7 @@ std::string Flag(const std::string& name, std::int64_t value) {
 
 // A cluster that was restored in place gets a new token, so that it has new IDs.
 std::string TokenOf(const plan::Desired& desired) {
-  const std::string& restore = desired.incarnation.restore;
+  const std::string& restore = desired.history.last_restore.restore;
   return restore.empty() ? desired.uid() : desired.uid() + "-" + restore;
 }
 

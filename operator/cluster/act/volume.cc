@@ -33,9 +33,10 @@ Status IsOfThePast(const Context& context, const std::string& volume) {
 // Whether the PVC is retained only because its cluster is deleted, and not because a restore or a
 // quorum recovery has left it behind.
 bool IsOfLastMember(const Context& context, const plan::RetainVolume& step) {
-  if (!context.desired.deleted() || context.desired.former.Has(step.uid)) return false;
+  if (!context.desired.deleted() || context.desired.history.former.Has(step.uid)) return false;
   return std::ranges::none_of(context.observed.stray_volumes, [&](const plan::VolumeFacts& volume) {
-    return volume.uid == step.uid && model::IsPast(context.desired.incarnation, volume.cluster_id);
+    return volume.uid == step.uid &&
+           model::IsPast(context.desired.history.last_restore, volume.cluster_id);
   });
 }
 
@@ -96,7 +97,7 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
       IsOfLastMember(context, step) ? Json("true") : Json();
   if (!step.kept_for.empty()) {
     marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
-    marks[std::string(api::kAnnotationKeptForName)] = context.desired.incarnation.name;
+    marks[std::string(api::kAnnotationKeptForName)] = context.desired.history.last_restore.name;
   }
   return AnnotateClaim(context, step.volume, step.uid, marks);
 }

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
@@ -156,6 +157,19 @@ std::string RestorePointIn(const Json& report) {
          (revision->is_string() ? revision->get<std::string>() : DumpJson(*revision));
 }
 
+model::Timeline ForkIn(const Json& report) {
+  const auto text = [&](const char* field) {
+    return kube::Text(report, backup_contract::Pointer(field));
+  };
+  const auto number = [&](const char* field) {
+    return std::strtoll(text(field).c_str(), nullptr, 10);
+  };
+  return {.branch_revision = number(backup_contract::kBranchRevisionField),
+          .source = text(backup_contract::kLocationField),
+          .source_timeline = text(backup_contract::kTimelineField),
+          .start_revision = number(backup_contract::kStartRevisionField)};
+}
+
 std::string ProblemOf(const Json& pod) {
   if (const std::string reason = kube::Text(pod, "/status/reason"); !reason.empty()) {
     return Sentence(reason, kube::Text(pod, "/status/message"));  // such as Evicted
@@ -212,6 +226,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
     const Json report = RestoreReportOf(pod);
     facts.restored_copy = kube::Text(report, backup_contract::Pointer(backup_contract::kCopyField));
     facts.restored_backup = RestorePointIn(report);
+    facts.restore.fork = ForkIn(report);
   }
   ReadServer(pod, facts);
   if (const Json* ready = ConditionOf(pod, "Ready")) {

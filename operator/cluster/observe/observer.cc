@@ -167,7 +167,7 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
     plan::VolumeFacts volume = VolumeFactsOf(*object);
     plan::Slot* slot = SlotOf(observed, volume.member);
     if (slot == nullptr || volume.name != api::VolumeName(volume.member)) {
-      const bool may_return = volume.bound && desired.former.Has(volume.uid);
+      const bool may_return = volume.bound && desired.history.former.Has(volume.uid);
       if (may_return) TRY(ReadVolumeNodes(reader, *object, volume));
       observed.stray_volumes.push_back(std::move(volume));
       continue;
@@ -268,7 +268,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   // A manifest from before a return to an earlier state may have brought an old id back.
   const bool copied = api::IdentityStateOf(desired.cluster) == api::IdentityState::kCopied;
   if (annotation != meta.annotations.end() && !copied &&
-      !model::IsPast(desired.incarnation, annotation->second)) {
+      !model::IsPast(desired.history.last_restore, annotation->second)) {
     observed.annotated_cluster_id = annotation->second;
   }
   observed.has_finalizer = std::find(meta.finalizers.begin(), meta.finalizers.end(),
@@ -285,7 +285,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   observed.unneeded_backup = TRY(FindUnneededBackup(desired, observed, reader));
   observed.last_backup = TRY(FindLastBackup(desired, observed, reader, now));
   const bool formed = IsFormed(desired, observed);
-  if (!formed || desired.order) observed.restore = TRY(FindRestoreSource(desired, reader));
+  if (!formed || desired.history.order) observed.restore = TRY(FindRestoreSource(desired, reader));
   TRY(ReadKeptVolumes(desired, reader, observed));
   TRY(FindIdentityFacts(desired, reader, observed));
   observed.fresh_name = FreshName(desired.name(), observed);

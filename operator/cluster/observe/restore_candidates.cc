@@ -48,8 +48,8 @@ bool IsUsable(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
 bool ArchiveContinuesFrom(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
   const auto& archive = cluster.spec.archive;
   const auto& first = cluster.status.backup.first_recoverable_time;
-  return !model::IsPast(model::IncarnationOf(cluster), backup.status.cluster_id) && archive &&
-         archive->store_ref == backup.spec.store_ref &&
+  return !model::IsPast(model::HistoryOf(cluster).last_restore, backup.status.cluster_id) &&
+         archive && archive->store_ref == backup.spec.store_ref &&
          backup.status.cluster_uid == cluster.meta.uid && first &&
          *backup.status.completion_time + std::chrono::seconds(1) >= *first;
 }
@@ -128,16 +128,16 @@ Candidate MakeCandidate(const api::EtcdBackup& backup, const api::EtcdCluster& c
                     verification->phase == api::VerificationPhase::kPassed;
   usable.given_up = given_up;
   SetArchiveEnd(backup, cluster, store, usable);
-  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  const model::LastRestore last_restore = model::HistoryOf(cluster).last_restore;
   candidate.is_damaged = verification && verification->phase == api::VerificationPhase::kFailed;
   if (candidate.is_damaged) usable.caveat = "its verification failed";
   candidate.is_base = model::IsBaseBackup(backup);
-  candidate.is_past = model::IsPast(incarnation, backup.status.cluster_id);
+  candidate.is_past = model::IsPast(last_restore, backup.status.cluster_id);
   candidate.is_source =
-      candidate.is_past && incarnation.source && model::IsSource(backup, *incarnation.source);
+      candidate.is_past && last_restore.source && model::IsSource(backup, *last_restore.source);
   if (candidate.is_source) {  // the archive still covers it up to the restore point
-    usable.archived_until = incarnation.source->time;
-    usable.archived_until_revision = incarnation.source->revision;
+    usable.archived_until = last_restore.source->time;
+    usable.archived_until_revision = last_restore.source->revision;
   }
   return candidate;
 }
@@ -167,7 +167,7 @@ std::string RestoreName(const plan::Desired& desired) {
   const auto chosen = annotations.find(std::string(api::kAnnotationRecover));
   const bool by_user = chosen != annotations.end() && chosen->second != desired.uid();
   if (!by_user) return api::TruncatedRestoreName(desired.name() + "-total-loss");
-  const std::size_t earlier = model::IncarnationOf(desired.cluster).restores.size();
+  const std::size_t earlier = model::HistoryOf(desired.cluster).last_restore.restores.size();
   return api::TruncatedRestoreName(desired.name() +
                                    (earlier == 0 ? "" : "-" + std::to_string(earlier + 1)) +
                                    "-from-" + chosen->second);
@@ -204,7 +204,7 @@ Result<plan::RestoreCandidateFacts> FindRestoreCandidates(const plan::Desired& d
   plan::RestoreCandidateFacts found;
   const bool formed =
       !observed.annotated_cluster_id.empty() || !model::RecordedClusterId(desired.cluster).empty();
-  if (!formed || desired.deleted() || desired.order || observed.slots.empty()) return found;
+  if (!formed || desired.deleted() || desired.history.order || observed.slots.empty()) return found;
   if (std::ranges::any_of(observed.slots, MayHaveData) && !HasLostQuorum(desired.cluster))
     return found;
   std::vector<api::EtcdBackup> usable;

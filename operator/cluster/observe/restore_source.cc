@@ -104,12 +104,13 @@ Result<plan::RestoreSource> FindRestoreSource(const api::RestoreSpec& named, con
 
 Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube::Reader& reader) {
   const auto& bootstrap = desired.spec().bootstrap;
-  const std::optional<api::RestoreSpec> named = desired.order ? desired.order->source
-                                                : bootstrap   ? bootstrap->restore
-                                                              : std::nullopt;
+  const std::optional<api::RestoreSpec> named = desired.history.order
+                                                    ? desired.history.order->source
+                                                : bootstrap ? bootstrap->restore
+                                                            : std::nullopt;
   if (!named) return plan::RestoreSource();
   plan::RestoreSource source = TRY(FindRestoreSource(*named, desired.ns(), reader));
-  source.revision_bump = model::RevisionBumpOf(desired.incarnation);
+  source.revision_bump = model::RevisionBumpOf(desired.history.last_restore);
   return source;
 }
 

@@ -161,10 +161,10 @@ std::string ImageFor(const Desired& desired, const PodOrigin& pod) {
 
 // How the cluster forms after it was stopped for a return: from the backup, or from its own volumes
 // if even the record of its id is lost. What the spec said about its first beginning is over.
-api::BootstrapSpec BootstrapOf(const model::Incarnation& incarnation) {
+api::BootstrapSpec BootstrapOf(const model::LastRestore& last_restore) {
   api::BootstrapSpec bootstrap;
-  bootstrap.restore = incarnation.source;
-  if (!incarnation.source) bootstrap.adopt = true;
+  bootstrap.restore = last_restore.source;
+  if (!last_restore.source) bootstrap.adopt = true;
   return bootstrap;
 }
 
@@ -240,13 +240,14 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view de
         &spec.update.rollback}) {
     if (*policy == api::Automation::kManual) *policy = api::Automation::kOff;
   }
-  desired.incarnation = model::IncarnationOf(cluster);
-  desired.order = model::OrderOf(cluster);
-  desired.former = model::FormerMembersOf(cluster);
-  if (model::IsPast(desired.incarnation, cluster.status.cluster_id)) {
+  auto history = model::ReadHistory(cluster);
+  if (!history.ok()) desired.history_error = history.error();
+  desired.history = history.ok() ? *std::move(history) : model::HistoryOf(cluster);
+  if (model::IsPast(desired.history.last_restore, cluster.status.cluster_id)) {
     desired.cluster.status.full_store = {};  // of the cluster that gave way
   }
-  if (!desired.incarnation.restore.empty()) spec.bootstrap = BootstrapOf(desired.incarnation);
+  if (!desired.history.last_restore.restore.empty())
+    spec.bootstrap = BootstrapOf(desired.history.last_restore);
   SettleCompaction(cluster, spec.config);
   SettleCare(cluster, spec);
   SettleSize(cluster, spec.storage);

@@ -17,7 +17,7 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_member.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
@@ -25,9 +25,8 @@ namespace quorate::op::plan {
 struct Desired {
   // Once the cluster has returned to an earlier state, spec.bootstrap says where that came from.
   api::EtcdCluster cluster;
-  model::Incarnation incarnation;
-  std::optional<model::RestoreOrder> order;  // a return that waits to be carried out
-  model::FormerMembers former;               // left behind when a lost quorum was recovered
+  model::History history;
+  std::optional<Error> history_error;  // it cannot be read, so `history` may be outdated
   std::string image;
   std::string tools_image;  // has quoratectl; that of Quorate's server itself
   std::string revision;     // 10 hex digits

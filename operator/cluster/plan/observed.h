@@ -20,6 +20,7 @@
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/cluster/plan/restore_candidate_facts.h"
+#include "operator/cluster/plan/restore_facts.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
@@ -66,6 +67,7 @@ struct PodFacts {
   std::string restored_copy;
   std::string store_digest;     // RestoreSource::store_digest when it was created; "": none
   std::string restored_backup;  // the backup that it restored, as a phrase; "": none, or not known
+  RestoreReport restore{};
 
   bool operator==(const PodFacts&) const = default;
 };

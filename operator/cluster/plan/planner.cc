@@ -23,7 +23,8 @@ Verdict LifecycleRules(const View& view) {
 // No member may start before it is settled which data is the cluster's. Reattaching, restoring and
 // adopting change that on purpose, so only what they leave is a conflict.
 Verdict IdentityRules(const View& view) {
-  return AskInOrder(view, {Reattach, RestoreInPlace, Adopt, IdentityConflict, UndoRecovery});
+  return AskInOrder(
+      view, {CheckHistory, Reattach, RestoreInPlace, Adopt, IdentityConflict, UndoRecovery});
 }
 
 // Members need their Services and certificates, also to be stopped in order. A hibernated cluster,

@@ -18,7 +18,7 @@
 #include "operator/api/enums.h"
 #include "operator/api/values.h"
 #include "operator/cluster/plan/identity_facts.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::plan {
 

@@ -42,7 +42,7 @@ FormerQuorum FindFormerQuorum(const View& view) {
   const auto add = [](std::string& names, const std::string& name) {
     names += (names.empty() ? "" : ", ") + name;
   };
-  for (const model::FormerVolume& former : view.desired().former.volumes) {
+  for (const model::FormerVolume& former : view.desired().history.former.volumes) {
     const VolumeFacts* volume = FindVolume(view, former.uid);
     if (!former.votes || volume == nullptr || !CanBeUsed(view, *volume)) {
       add(quorum.missing, former.member);
@@ -74,7 +74,7 @@ const MemberView* RunsOnLostVolume(const View& view) {
 std::string UndoBlocker(const View& view) {
   if (view.spec().replicas == 0) return "spec.replicas to be raised above 0";
   if (view.MovesIn()) return "the members of the source cluster to be removed";
-  const int needed = View::Quorum(view.desired().former.voters);
+  const int needed = View::Quorum(view.desired().history.former.voters);
   const FormerQuorum quorum = FindFormerQuorum(view);
   if (quorum.votes < needed) {
     return "the volumes of " + std::to_string(needed) + " old members; those of " + quorum.missing +
@@ -88,10 +88,10 @@ std::string UndoBlocker(const View& view) {
 }
 
 std::string DescribeUndo(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   const bool may_ask = view.formed() && former.voters > 0 &&
-                       (former.returning.empty() || !view.HasQuorum()) && !view.desired().order &&
-                       !IsUndoApproved(view);
+                       (former.returning.empty() || !view.HasQuorum()) &&
+                       !view.desired().history.order && !IsUndoApproved(view);
   if (!may_ask || !UndoBlocker(view).empty()) return "";
   const std::string since = former.since ? " at " + api::FormatTime(*former.since) : "";
   return "a quorum recovery or its undo set members aside" + since + ", and the volumes of " +
@@ -104,13 +104,13 @@ std::string DescribeUndo(const View& view) {
 
 std::string UndoCommand(const View& view) {
   return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(model::kAnnotationUndoRecovery) + "=" +
+         view.desired().name() + " " + std::string(api::kAnnotationUndoRecovery) + "=" +
          view.desired().uid();
 }
 
 bool IsUndoApproved(const View& view) {
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto found = annotations.find(std::string(model::kAnnotationUndoRecovery));
+  const auto found = annotations.find(std::string(api::kAnnotationUndoRecovery));
   return found != annotations.end() && found->second == view.desired().uid();
 }
 

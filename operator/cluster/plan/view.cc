@@ -65,7 +65,7 @@ View::View(const Desired& desired, const Observed& observed, Time now)
 void View::LatchId() {
   cluster_id_ = ParseClusterId(observed_.annotated_cluster_id);
   const auto take = [this](const std::string& id) {
-    if (cluster_id_.value != 0 || model::IsPast(desired_.incarnation, id)) return;
+    if (cluster_id_.value != 0 || model::IsPast(desired_.history.last_restore, id)) return;
     cluster_id_ = ParseClusterId(id);
   };
   take(desired_.cluster.status.cluster_id);

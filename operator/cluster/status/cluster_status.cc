@@ -420,7 +420,8 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
     out.Remove("Reconciling");
   }
   if (stalled) {
-    out.Set("Stalled", true, "PersonNeeded", found.sentence);
+    out.Set("Stalled", true, view.desired().history_error ? "HistoryUnreadable" : "PersonNeeded",
+            found.sentence);
   } else {
     out.Remove("Stalled");
   }
@@ -452,6 +453,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   if (view.formed()) status.encryption = EncryptionStatusOf(view);
   status.certificates = observed.certificates.dates;
   status.backup = backups.last;
+  status.history = cluster.status.history;
   status.volume_size = VolumeSizeOf(view);
   status.fleet = observed.fleet.part;
   status.defaults = model::RecordedDefaults(cluster);

@@ -331,7 +331,7 @@ class OperationFinder {
     switch (type) {
       case OperationType::kRestore:
         // The members that still run have the data that is being replaced.
-        if (view_.desired().order) return {0, view_.spec().replicas};
+        if (view_.desired().history.order) return {0, view_.spec().replicas};
         [[fallthrough]];
       case OperationType::kCreate:
       case OperationType::kAdopt:

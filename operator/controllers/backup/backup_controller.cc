@@ -228,7 +228,7 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
       contract::Argument(contract::kClusterNamespaceFlag, cluster.meta.namespace_name),
       contract::Argument(contract::kClusterNameFlag, cluster.meta.name),
       contract::Argument(contract::kClusterUidFlag, cluster.meta.uid)};
-  if (const auto recovered = model::RecoveredAt(cluster)) {
+  if (const auto recovered = model::HistoryOf(cluster).recovered_at) {
     request.command.push_back(
         contract::Argument(contract::kRecoveredAtFlag, api::FormatTime(*recovered)));
   }

@@ -157,7 +157,7 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
                                          const std::vector<EtcdBackup>& newest_first) {
   const auto& archive = input.cluster.spec.archive;
   const auto window_start = input.now - (archive ? archive->keep_for : api::Duration(0));
-  const auto source = model::IncarnationOf(input.cluster).source;
+  const auto source = model::HistoryOf(input.cluster).last_restore.source;
   std::vector<EtcdBackup> expired;
   for (auto at = newest_first.begin(); at != newest_first.end(); ++at) {
     if (!model::IsBaseBackup(*at) || !at->status.completion_time) continue;

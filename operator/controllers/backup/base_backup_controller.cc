@@ -75,7 +75,7 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   const bool has_backups = !cluster->status.backup.last_successful_name.empty();
   if (!has_backups && !cluster->spec.archive && !model::BranchTimeOf(*cluster)) return Requeue{};
   const bool is_steady = IsServing(*cluster) && !cluster->meta.deleted && !cluster->spec.paused &&
-                         cluster->spec.replicas > 0 && !model::OrderOf(*cluster) &&
+                         cluster->spec.replicas > 0 && !model::HistoryOf(*cluster).order &&
                          cluster->status.plan.operation != api::Operation::kRecover &&
                          !api::AwaitsAdoption(*cluster);
   if (!is_steady || model::MayHaveDeletedAccounts(*cluster))

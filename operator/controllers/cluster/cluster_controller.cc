@@ -8,6 +8,7 @@
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
@@ -59,6 +60,20 @@ std::optional<api::EtcdTask> FindMemberTask(kube::Reader& cached, const api::Etc
   return std::nullopt;
 }
 
+// No step may rest on a history of which a tool could drop the only copy (model/history.h).
+Result<api::EtcdCluster> RepairHistory(kube::Client& live, api::EtcdCluster cluster) {
+  if (const auto changes = model::AnnotationsToRepair(cluster)) {
+    const Json written = TRY(act::AnnotateCluster(live, cluster, *changes));
+    cluster = TRY(api::FromJson<api::EtcdCluster>(written));
+  }
+  const auto history = model::StatusToRepair(cluster);
+  if (!history) return cluster;
+  cluster.status.history = *history;
+  const auto written = TRY(live.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(cluster)));
+  if (!written) return cluster;
+  return api::FromJson<api::EtcdCluster>(*written);
+}
+
 double ConditionValue(api::ConditionStatus status) {
   switch (status) {
     case api::ConditionStatus::kTrue:
@@ -108,7 +123,8 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   if (!pass.ok()) return Refused(*cluster, pass.error());
   const Status looked = Look(*pass, cached_);
   if (!looked.ok()) return Unreadable(*cluster, looked.error());
-  if (pass->plan.step()) {
+  if (pass->plan.step() || model::AnnotationsToRepair(*cluster) ||
+      model::StatusToRepair(*cluster)) {
     const Status taken = TakeStep(*pass);
     if (!taken.ok() && kube::IsNotFound(taken.error())) return Requeue{};  // deleted by now
     TRY(taken);
@@ -151,6 +167,7 @@ Status ClusterController::TakeStep(Pass& pass) {
                  "another EtcdCluster has been created with the name " + ToString(ref)};
   }
   api::EtcdCluster fresh = TRY(api::FromJson<api::EtcdCluster>(object));
+  fresh = TRY(RepairHistory(live_, std::move(fresh)));
   pass = TRY(Begin(std::move(fresh)));
   pass.from_cache = false;
   TRY(Look(pass, live_));

@@ -27,12 +27,6 @@ std::string RestoreKeyOf(const api::EtcdRestore& restore) {
   return restore.meta.name + "-" + api::ShortHash(DumpJson(api::ToJson(restore)["spec"]));
 }
 
-Json StartedRestoresOf(const api::EtcdCluster& cluster) {
-  const auto found = cluster.meta.annotations.find(kAnnotationStartedRestores);
-  const Json record = found == cluster.meta.annotations.end() ? Json() : ParseJson(found->second);
-  return record.is_array() ? record : Json::array();
-}
-
 std::string StartedBefore(const std::string& time) {
   return "an EtcdRestore with the same name and spec was already approved and started at " + time;
 }
@@ -40,8 +34,8 @@ std::string StartedBefore(const std::string& time) {
 // Restores of earlier releases, and those from a read-only store, have left no receipt.
 bool CameWithBootstrappedCluster(const api::EtcdRestore& restore, const api::EtcdCluster& cluster) {
   const auto& bootstrap = cluster.spec.bootstrap;
-  const bool is_new =
-      model::RecordedClusterId(cluster).empty() && model::IncarnationOf(cluster).restores.empty();
+  const bool is_new = model::RecordedClusterId(cluster).empty() &&
+                      model::HistoryOf(cluster).last_restore.restores.empty();
   return is_new && bootstrap && bootstrap->restore && restore.meta.created &&
          cluster.meta.created && *restore.meta.created <= *cluster.meta.created + kAppliedTogether;
 }
@@ -102,10 +96,9 @@ std::string WhyPlanIdIsRequired(const RestoreInput& input) {
   const api::EtcdCluster& cluster = *input.cluster;
   if (!restore.status.plan_id_required.empty()) return restore.status.plan_id_required;
   const std::string key = RestoreKeyOf(restore);
-  for (const Json& started : StartedRestoresOf(cluster)) {
-    if (kube::Text(started, "/key") == key && kube::Text(started, "/uid") != restore.meta.uid) {
-      return StartedBefore(kube::Text(started, "/time"));
-    }
+  for (const model::StartedRestore& started : model::HistoryOf(cluster).started) {
+    if (started.key == key && started.uid != restore.meta.uid)
+      return StartedBefore(api::FormatTime(started.time));
   }
   if (ApprovalOf(restore).empty()) return "";
   if (CameWithBootstrappedCluster(restore, cluster)) {
@@ -131,16 +124,13 @@ std::string ReceiptKeyOf(const api::EtcdRestore& restore) {
          RestoreKeyOf(restore) + ".json";
 }
 
-std::string RecordOfStartedRestores(const RestoreInput& input) {
-  Json record = StartedRestoresOf(*input.cluster);
-  const std::string& uid = input.restore.meta.uid;
-  if (std::ranges::none_of(record,
-                           [&](const Json& one) { return kube::Text(one, "/uid") == uid; })) {
-    record.push_back(
-        {{"key", RestoreKeyOf(input.restore)}, {"uid", uid}, {"time", api::FormatTime(input.now)}});
-  }
-  if (record.size() > kStartedRestoresMax) record.erase(record.begin());
-  return DumpJson(record);
+model::History HistoryWithStart(const RestoreInput& input) {
+  model::History history = model::HistoryOf(*input.cluster);
+  auto& started = history.started;
+  std::erase_if(started, [&](const auto& one) { return one.uid == input.restore.meta.uid; });
+  started.push_back({RestoreKeyOf(input.restore), input.restore.meta.uid, input.now});
+  if (started.size() > kStartedRestoresMax) started.erase(started.begin());
+  return history;
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -6,8 +6,8 @@
 // any plan in advance, but only that of a restore that was tested and has never run.
 //
 // A copy of a finished EtcdRestore that comes from Git has neither its UID nor its status. It is
-// recognised by a key made from its name and spec, which is recorded in two places: in an
-// annotation of the EtcdCluster, and in a receipt in the backup store, which outlives the
+// recognised by a key made from its name and spec, which is recorded in two places: in the
+// cluster's history, and in a receipt in the backup store, which outlives the
 // namespace.
 //
 // Thread: pure.
@@ -16,11 +16,10 @@
 #include <string>
 
 #include "operator/controllers/restore/restore_decision.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers::restore {
 
-// On the EtcdCluster: the most recent EtcdRestores that began to change it, as a JSON array.
-inline constexpr const char* kAnnotationStartedRestores = "quorate.dev/started-restores";
 // The reason of the condition Complete while the approval has a value that does not count.
 inline constexpr const char* kReasonInvalidApproval = "InvalidApproval";
 
@@ -43,7 +42,7 @@ void NoteReceipt(const std::string& report, api::EtcdRestoreStatus& status);
 
 // The key of the restore's receipt in a backup store.
 std::string ReceiptKeyOf(const api::EtcdRestore& restore);
-// The value of kAnnotationStartedRestores with this restore in it. REQUIRES: the cluster exists.
-std::string RecordOfStartedRestores(const RestoreInput& input);
+// The cluster's history with the start of this restore in it. REQUIRES: the cluster exists.
+model::History HistoryWithStart(const RestoreInput& input);
 
 }  // namespace quorate::op::controllers::restore

@@ -10,6 +10,7 @@
 #include "operator/api/names.h"
 #include "operator/api/restore_validate.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/cluster/observe/restore_source.h"
 #include "operator/cluster/status/conditions.h"
@@ -223,7 +224,7 @@ Result<SourceInfo> RestoreController::FindSource(const api::EtcdRestore& restore
                                                  const std::optional<api::EtcdCluster>& cluster) {
   SourceInfo source;
   std::optional<api::RestoreSpec> spec = restore.spec.source;
-  if (!spec && cluster) spec = model::IncarnationOf(*cluster).source;
+  if (!spec && cluster) spec = model::HistoryOf(*cluster).last_restore.source;
   if (!spec) return source;
   const std::string& ns = restore.meta.namespace_name;
   const plan::RestoreSource found = TRY(observe::FindRestoreSource(*spec, ns, cached_));
@@ -273,7 +274,7 @@ Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& 
     case RestoreAction::kIssueOrder:
       return IssueOrder(input, decision.status);
     case RestoreAction::kRecordStart:
-      return RecordStart(input, Json::object());
+      return Record(*input.cluster, HistoryWithStart(input));
     case RestoreAction::kCreateInspectionCluster:
       return CreateInspectionCluster(input);
   }
@@ -363,22 +364,15 @@ Status RestoreController::IssueOrder(const RestoreInput& input,
     order.source_path = SourcePathOf(input);
     order.source_revision = planned.to_revision;
   }
-  Json annotations = Json::object();
-  for (const auto& [key, value] : model::MakeOrder(order)) annotations[key] = *value;
-  return RecordStart(input, std::move(annotations));
+  model::History history = HistoryWithStart(input);
+  history.order = std::move(order);
+  return Record(*input.cluster, history);
 }
 
 // The write fails if the cluster has changed since it was read, so two orders never conflict.
-Status RestoreController::RecordStart(const RestoreInput& input, Json annotations) {
-  const api::EtcdCluster& cluster = *input.cluster;
-  annotations[kAnnotationStartedRestores] = RecordOfStartedRestores(input);
-  const auto written = live_.Patch(
-      resources::kEtcdClusters, {cluster.meta.namespace_name, cluster.meta.name},
-      kube::PatchType::kMerge,
-      {{"metadata",
-        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}},
-      {});
-  return written.ok() ? Status() : written.error();
+Status RestoreController::Record(const api::EtcdCluster& cluster, const model::History& history) {
+  TRY(act::AnnotateCluster(live_, cluster, model::WriteHistory(history)));
+  return {};
 }
 
 Status RestoreController::CreateInspectionCluster(const RestoreInput& input) {

@@ -1,7 +1,7 @@
 // RestoreController: restores a cluster, or some of its keys, as an EtcdRestore requests.
 //
 // DecideRestore() makes the decisions, and this class does the reading and writing. It never
-// touches a member: it writes an order into an annotation of the EtcdCluster, and the planner's
+// touches a member: it writes an order into the cluster's history, and the planner's
 // rule RestoreInPlace executes it. Test restores and key restores run in a pod (restore_pod.h).
 // KeptVolumes handles the old volumes of a completed restore.
 //
@@ -15,6 +15,7 @@
 #include "operator/controllers/restore/restore_decision.h"
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/kube/client.h"
+#include "operator/model/history.h"
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
 
@@ -43,8 +44,7 @@ class RestoreController : public runtime::Reconciler {
   Status DeletePod(const api::EtcdRestore& restore);
   Status CreateSafetyBackup(const RestoreInput& input);
   Status IssueOrder(const RestoreInput& input, const api::EtcdRestoreStatus& planned);
-  // Writes these annotations and the record that the restore has started.
-  Status RecordStart(const RestoreInput& input, kube::Json annotations);
+  Status Record(const api::EtcdCluster& cluster, const model::History& history);
   Status CreateInspectionCluster(const RestoreInput& input);
   Status WriteStatus(const api::EtcdRestore& restore, const api::EtcdRestoreStatus& status);
 

@@ -26,21 +26,21 @@ using api::RestorePhase;
 constexpr std::chrono::minutes kUndoHintAfter{10};
 
 // Why the cluster's last restore cannot be undone; "": it can.
-std::string ObstacleToUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
-  if (incarnation.past.empty())
+std::string ObstacleToUndo(const RestoreInput& input, const model::LastRestore& last_restore) {
+  if (last_restore.past.empty())
     return DescribeCluster(input) + " has no earlier state to go back to";
-  const std::string& previous = incarnation.past.back();
-  if (std::ranges::find(incarnation.gone, previous) != incarnation.gone.end()) {
-    return "the volumes from before EtcdRestore " + incarnation.name +
+  const std::string& previous = last_restore.past.back();
+  if (std::ranges::find(last_restore.gone, previous) != last_restore.gone.end()) {
+    return "the volumes from before EtcdRestore " + last_restore.name +
            " were deleted after its keepVolumesFor; restore from a backup instead";
   }
   if (!input.without_volumes.contains(previous)) return "";
-  return "no usable volume is left from before EtcdRestore " + incarnation.name +
+  return "no usable volume is left from before EtcdRestore " + last_restore.name +
          "; restore from a backup instead";
 }
 
 bool CanUndo(const RestoreInput& input) {
-  return ObstacleToUndo(input, model::IncarnationOf(*input.cluster)).empty();
+  return ObstacleToUndo(input, model::HistoryOf(*input.cluster).last_restore).empty();
 }
 
 std::string UndoHint(const RestoreInput& input) {
@@ -52,9 +52,9 @@ std::string UndoHint(const RestoreInput& input) {
          "safetyBackup.policy: Skip";
 }
 
-std::string PlanOfUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
+std::string PlanOfUndo(const RestoreInput& input, const model::LastRestore& last_restore) {
   return DescribeCluster(input) + " will go back to the volumes that were kept when EtcdRestore " +
-         incarnation.name +
+         last_restore.name +
          " started. All writes since then will be lost. The revision will decrease, so clients "
          "that watch or cache keys must be restarted.";
 }
@@ -100,7 +100,7 @@ std::string PlanOf(const RestoreInput& input) {
 }
 
 RestoreDecision IssueOrder(const RestoreInput& input) {
-  const auto order = model::OrderOf(*input.cluster);
+  const auto order = model::HistoryOf(*input.cluster).order;
   if (order && order->restore != input.restore.meta.uid) {
     return SetPhase(
         input, input.restore.status.phase,
@@ -115,17 +115,17 @@ RestoreDecision IssueOrder(const RestoreInput& input) {
 }
 
 // Reports the progress after the order was executed and the old cluster was shut down.
-RestoreDecision ReportProgress(const RestoreInput& input, const model::Incarnation& incarnation) {
+RestoreDecision ReportProgress(const RestoreInput& input, const model::LastRestore& last_restore) {
   const api::EtcdCluster& cluster = *input.cluster;
-  if (incarnation.restore != input.restore.meta.uid) {
+  if (last_restore.restore != input.restore.meta.uid) {
     return FailRestore(input, "GaveWay",
-                       "EtcdRestore " + incarnation.name +
+                       "EtcdRestore " + last_restore.name +
                            " replaced this restore before the cluster was serving");
   }
-  if (!incarnation.difference.empty()) {
+  if (!last_restore.failure.empty()) {
     return FailRestore(input, "RestoredDiffers",
                        DescribeCluster(input) + " is not serving clients, because " +
-                           incarnation.difference + ". Restore from another backup" +
+                           last_restore.failure + ". Restore from another backup" +
                            (CanUndo(input) ? ", or create an EtcdRestore with undo: true" : ""));
   }
   if (IsServing(cluster)) {
@@ -153,10 +153,10 @@ RestoreDecision StartRestore(const RestoreInput& input) {
 }
 
 // Every step before the order. Each pass checks all of them again, the approval too.
-RestoreDecision Propose(const RestoreInput& input, const model::Incarnation& incarnation) {
+RestoreDecision Propose(const RestoreInput& input, const model::LastRestore& last_restore) {
   const api::EtcdRestore& restore = input.restore;
   if (restore.spec.undo) {
-    const std::string obstacle = ObstacleToUndo(input, incarnation);
+    const std::string obstacle = ObstacleToUndo(input, last_restore);
     if (!obstacle.empty()) return FailRestore(input, "NothingToUndo", obstacle);
   } else if (!input.source.problem.empty()) {
     return SetPhase(input, RestorePhase::kPending, input.source.problem);
@@ -165,7 +165,7 @@ RestoreDecision Propose(const RestoreInput& input, const model::Incarnation& inc
   }
   RestoreInput planned = input;
   api::EtcdRestoreStatus& status = planned.restore.status;
-  status.plan = restore.spec.undo ? PlanOfUndo(input, incarnation) : PlanOf(input);
+  status.plan = restore.spec.undo ? PlanOfUndo(input, last_restore) : PlanOf(input);
   if (!restore.spec.undo) SetRestorePoint(input, status);
   const auto& source = restore.spec.source;
   if (source && !source->time && source->revision == 0 && status.content_hash.empty()) {
@@ -217,14 +217,18 @@ RestoreDecision DecideNext(const RestoreInput& input) {
     return SetPhase(input, restore.status.phase,
                     DescribeCluster(input) + " was re-created and is adopting its objects");
   }
+  if (const auto history = model::ReadHistory(*input.cluster); !history.ok()) {
+    return SetPhase(input, restore.status.phase,
+                    DescribeCluster(input) + " is stalled: " + history.error().message);
+  }
   RestoreInput checked = input;
   if (restore.status.phase != RestorePhase::kRestoring) {
     checked.restore.status.plan_id_required = WhyPlanIdIsRequired(input);
   }
   if (restore.spec.mode == api::RestoreMode::kKeys) return DecideKeys(checked);
-  const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
-  if (model::IsDone(incarnation, restore.meta.uid)) return ReportProgress(input, incarnation);
-  const auto order = model::OrderOf(*input.cluster);
+  const model::LastRestore last_restore = model::HistoryOf(*input.cluster).last_restore;
+  if (model::IsDone(last_restore, restore.meta.uid)) return ReportProgress(input, last_restore);
+  const auto order = model::HistoryOf(*input.cluster).order;
   if (order && order->restore == restore.meta.uid) {
     const std::string& progress = input.cluster->status.message;
     return SetPhase(input, RestorePhase::kRestoring,
@@ -233,11 +237,10 @@ RestoreDecision DecideNext(const RestoreInput& input) {
   }
   if (restore.status.phase == RestorePhase::kRestoring) {
     return FailRestore(input, "Withdrawn",
-                       "the annotation " + std::string(api::kAnnotationRestore) +
-                           " was removed from " + DescribeCluster(input) +
-                           " before the restore started; the cluster keeps its data");
+                       "the restore was cancelled before it started; " + DescribeCluster(input) +
+                           " keeps its data");
   }
-  return Propose(checked, incarnation);
+  return Propose(checked, last_restore);
 }
 
 }  // namespace
@@ -270,7 +273,7 @@ bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restor
                     other.spec.mode == api::RestoreMode::kInPlace &&
                     other.meta.uid != restore.meta.uid;
   // A restore whose order was executed may never serve, so it must not block the next one.
-  const bool executed = model::IsDone(model::IncarnationOf(cluster), other.meta.uid);
+  const bool executed = model::IsDone(model::HistoryOf(cluster).last_restore, other.meta.uid);
   if (!same || executed || !has_begun(other)) return false;
   if (!has_begun(restore)) return true;
   return std::tie(other.meta.created, other.meta.uid) <
@@ -285,10 +288,10 @@ std::int64_t NewestRevision(const api::EtcdCluster& cluster,
                             const std::optional<api::EtcdBackup>& safety) {
   const api::LastBackupStatus& backup = cluster.status.backup;
   // A restored cluster started at its floor, far above the backup that it was restored from.
-  const model::Incarnation incarnation = model::IncarnationOf(cluster);
-  const bool was_restored = incarnation.source && !model::RecordedClusterId(cluster).empty();
+  const model::LastRestore last_restore = model::HistoryOf(cluster).last_restore;
+  const bool was_restored = last_restore.source && !model::RecordedClusterId(cluster).empty();
   return std::max({backup.last_successful_revision, backup.archived_revision,
-                   was_restored ? incarnation.floor : 0, safety ? safety->status.revision : 0});
+                   was_restored ? last_restore.floor : 0, safety ? safety->status.revision : 0});
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -8,6 +8,7 @@
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/observe/facts.h"
 #include "operator/cluster/observe/volume_node.h"
 #include "operator/cluster/status/conditions.h"
@@ -102,30 +103,21 @@ Result<std::size_t> KeptVolumes::DeleteVolumes(const api::EtcdRestore& restore) 
   const kube::ObjectRef ref{restore.meta.namespace_name, restore.spec.cluster_ref.name};
   const Json object = TRY(live_.Get(resources::kEtcdClusters, ref));
   const auto cluster = TRY(api::FromJson<api::EtcdCluster>(object));
-  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  model::History history = TRY(model::ReadHistory(cluster));
+  model::LastRestore& last_restore = history.last_restore;
   const std::string current = model::RecordedClusterId(cluster);
   std::vector<kube::ObjectPtr> claims =
       TRY(live_.List(resources::kPersistentVolumeClaims, ref.ns,
                      std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
   std::erase_if(claims, [&](const kube::ObjectPtr& claim) {
     const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
-    return !IsKeptFor(*claim, restore) || id == current || !model::IsPast(incarnation, id);
+    return !IsKeptFor(*claim, restore) || id == current || !model::IsPast(last_restore, id);
   });
-  api::EtcdCluster after = cluster;
   for (const kube::ObjectPtr& claim : claims) {
     const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
-    for (const auto& [key, value] : model::ReleasePastCluster(after, id)) {
-      if (value) after.meta.annotations[key] = *value;
-    }
+    if (std::ranges::count(last_restore.gone, id) == 0) last_restore.gone.push_back(id);
   }
-  if (after != cluster) {
-    const std::string key(api::kAnnotationIncarnation);
-    TRY(live_.Patch(resources::kEtcdClusters, ref, kube::PatchType::kMerge,
-                    {{"metadata",
-                      {{"annotations", {{key, after.meta.annotations[key]}}},
-                       {"resourceVersion", cluster.meta.resource_version}}}},
-                    {}));
-  }
+  if (!claims.empty()) TRY(act::AnnotateCluster(live_, cluster, model::WriteHistory(history)));
   for (const kube::ObjectPtr& claim : claims) {
     kube::DeleteOptions options;
     options.uid = kube::Uid(*claim);
@@ -154,10 +146,10 @@ Status KeptVolumes::WriteCondition(const api::EtcdRestore& restore, bool kept,
 
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups) {
-  if (!model::IsDone(model::IncarnationOf(cluster), restore.meta.uid)) {
+  if (!model::IsDone(model::HistoryOf(cluster).last_restore, restore.meta.uid)) {
     return "you delete them, because the cluster has no record of this restore";
   }
-  if (const auto order = model::OrderOf(cluster))
+  if (const auto order = model::HistoryOf(cluster).order)
     return "EtcdRestore " + order->name + " has finished";
   if (!IsServing(cluster)) return "EtcdCluster " + cluster.meta.name + " is serving";
   const std::string id = model::RecordedClusterId(cluster);
@@ -176,7 +168,8 @@ Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Re
                                                     const api::EtcdCluster& cluster) {
   std::set<std::string> ids;
   if (const std::string id = model::RecordedClusterId(cluster); !id.empty()) ids.insert(id);
-  if (const auto past = model::IncarnationOf(cluster).past; !past.empty()) ids.insert(past.back());
+  if (const auto past = model::HistoryOf(cluster).last_restore.past; !past.empty())
+    ids.insert(past.back());
   const auto claims =
       TRY(live.List(resources::kPersistentVolumeClaims, cluster.meta.namespace_name,
                     std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));

@@ -4,7 +4,7 @@
 #include "operator/cluster/status/conditions.h"
 #include "operator/cluster/status/warnings.h"
 #include "operator/controllers/task/task_handler.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers::task {
 namespace {
@@ -102,7 +102,7 @@ const api::Condition* FindOffer(const api::EtcdCluster& cluster) {
 }
 
 Result<TaskResult> PlanUndo(const TaskContext& context, api::TaskStatus& status) {
-  if (model::FormerMembersOf(context.cluster).voters == 0) {
+  if (model::HistoryOf(context.cluster).former.voters == 0) {
     return TaskResult::Failed(context.ClusterName() +
                               " has no old members, so there is no recovery to undo");
   }
@@ -118,12 +118,12 @@ Result<TaskResult> PlanUndo(const TaskContext& context, api::TaskStatus& status)
 
 Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) {
   api::TaskStep& step = status.steps.front();
-  if (HasApproval(context, model::kAnnotationUndoRecovery)) {
+  if (HasApproval(context, api::kAnnotationUndoRecovery)) {
     step.outcome = TaskOutcome::kRunning;
     return TaskResult::Wait("the cluster is reverting to its old members: " +
                             context.cluster.status.message);
   }
-  const model::FormerMembers former = model::FormerMembersOf(context.cluster);
+  const model::FormerMembers former = model::HistoryOf(context.cluster).former;
   const bool changed = former.undone && former.since >= context.task.status.start_time;
   if (changed) {
     step.outcome = TaskOutcome::kRunning;
@@ -140,7 +140,7 @@ Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) 
   if (FindOffer(context.cluster) == nullptr) {
     return TaskResult::Wait("too few volumes of the old members are usable");
   }
-  TRY(WriteApproval(context, model::kAnnotationUndoRecovery));
+  TRY(WriteApproval(context, api::kAnnotationUndoRecovery));
   step.outcome = TaskOutcome::kRunning;
   step.message = "the approval is recorded";
   return TaskResult::Wait("the cluster is reverting to its old members");

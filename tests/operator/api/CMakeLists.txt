@@ -1,4 +1,4 @@
-quorate_test(operator_api SOURCES extra_args_test.cc truncated_name_test.cc fleet_defaults_test.cc former_members_test.cc abandoned_backups_test.cc
+quorate_test(operator_api SOURCES extra_args_test.cc truncated_name_test.cc fleet_defaults_test.cc history_test.cc abandoned_backups_test.cc
   json_test.cc later_defaults_test.cc pod_overrides_test.cc schema_test.cc
   server_validate_test.cc timeline_test.cc validate_test.cc values_test.cc
   USES config operator_api operator_model LINKS vendor::json vendor::yaml LABELS unit)

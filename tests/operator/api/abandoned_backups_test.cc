@@ -36,7 +36,7 @@ const std::vector<EtcdBackup> kBackups = {Good("one", "1", 1), Good("two", "1", 
 std::vector<std::string> GivenUpIn(const std::string& record) {
   EtcdCluster cluster;
   if (!record.empty()) {
-    cluster.meta.annotations[std::string(kAnnotationIncarnation)] = record;
+    cluster.meta.annotations["quorate.dev/incarnation"] = record;
   }
   const model::AbandonedBackups given_up(cluster, kBackups);
   std::vector<std::string> names;

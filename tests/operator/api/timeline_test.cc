@@ -5,7 +5,8 @@
 #include <set>
 
 #include "operator/api/names.h"
-#include "operator/model/former_members.h"
+#include "operator/model/history.h"
+#include "tests/operator/api/history_edits.h"
 
 namespace quorate::op::api {
 namespace {
@@ -15,14 +16,11 @@ class TimelineTest : public testing::Test {
   TimelineTest() { cluster_.meta.uid = "uid-1"; }
 
   Time Later() { return now_ += std::chrono::minutes(1); }
-  void Apply(const model::AnnotationChanges& changes) {
-    for (const auto& [key, value] : changes) cluster_.meta.annotations[key] = value.value_or("");
+  void Restore(const model::RestoreOrder& order) {
+    model::Order(cluster_, order);
+    model::Apply(cluster_, model::BeginRestore(cluster_, order.restore, Later()).value());
   }
-  void LoseQuorum() {
-    cluster_.meta.annotations[std::string(model::kAnnotationFormerMembers)] =
-        model::RecordOfFormerMembers(
-            {.voters = 3, .volumes = {}, .since = Later(), .returning = {}});
-  }
+  void Serve(const char* id) { cluster_.meta.annotations[std::string(kAnnotationClusterId)] = id; }
 
   EtcdCluster cluster_;
   Time now_{std::chrono::hours(490'000)};
@@ -31,14 +29,14 @@ class TimelineTest : public testing::Test {
 TEST_F(TimelineTest, EveryForkStartsATimelineThatNamesItsParent) {
   EXPECT_EQ(model::CurrentTimelineId(cluster_), "initial");
   EXPECT_EQ(model::BranchTimeOf(cluster_), std::nullopt);
-  Apply(model::MakeOrder({"r1", "back", RestoreSpec{}, 90, "", "db/a/u/monday", 40}));
-  const auto order = model::OrderOf(cluster_);
-  ASSERT_TRUE(order);
-  Apply(model::BranchForRestore(cluster_, *order, Later()));
-  Apply(model::BranchForRestore(cluster_, {"r2", "undo", std::nullopt}, Later()));
-  LoseQuorum();
-  Apply(model::BranchForRecovery(cluster_, Later()));
-  Apply(model::BranchForUndoOfRecovery(cluster_, Later()));
+  Serve("cafe");
+  Restore({"r0", "failed", RestoreSpec{}});
+  EXPECT_TRUE(model::TimelinesOf(cluster_).empty()) << "a restore that never served has no data";
+  Restore({"r1", "back", RestoreSpec{}, 90, "", "db/a/u/monday", 40});
+  Serve("beef");
+  Restore({"r2", "undo", std::nullopt});
+  model::Fork(cluster_, "QuorumRecovery", Later());
+  model::Fork(cluster_, "UndoRecovery", Later());
 
   const auto timelines = model::TimelinesOf(cluster_);
   std::string causes;
@@ -59,24 +57,29 @@ TEST_F(TimelineTest, EveryForkStartsATimelineThatNamesItsParent) {
 }
 
 TEST_F(TimelineTest, ARecoveryHasOneTimelineHoweverOftenItsPodIsCreated) {
-  LoseQuorum();
-  Apply(model::BranchForRecovery(cluster_, Later()));
-  EXPECT_TRUE(model::BranchForRecovery(cluster_, Later()).empty());
-  LoseQuorum();
-  Apply(model::BranchForRecovery(cluster_, Later()));
-  EXPECT_EQ(model::TimelinesOf(cluster_).size(), 2U);
+  model::History history;
+  for (const unsigned recoveries : {1U, 2U}) {
+    history.former.since = Later();
+    model::StartRecoveryTimeline(history, "uid-1", Later());
+    model::StartRecoveryTimeline(history, "uid-1", Later());
+    EXPECT_EQ(history.timelines.size(), recoveries);
+  }
 }
 
-TEST_F(TimelineTest, ABootstrapFromABackupIsOnlyEverTheFirstTimeline) {
-  Apply(model::BranchForBootstrap(cluster_, "db/a/u/monday", Later()));
-  EXPECT_EQ(model::TimelinesOf(cluster_).size(), 1U);
-  EXPECT_TRUE(model::BranchForBootstrap(cluster_, "db/a/u/monday", Later()).empty());
+TEST_F(TimelineTest, TheJumpAtARestoreDoesNotCountAsWrites) {
+  const std::vector<model::Timeline> forks = {
+      {.id = "a", .branch_revision = 40, .source_timeline = "initial", .start_revision = 1000},
+      {.id = "b", .branch_revision = 30, .source_timeline = "initial", .start_revision = 2000}};
+  EXPECT_EQ(model::RevisionsSince(forks, 2007, "b", 2002), 5);
+  EXPECT_EQ(model::RevisionsSince(forks, 2007, "initial", 20), 17);
+  EXPECT_EQ(model::RevisionsSince(forks, 2007, "initial", 35), std::nullopt);
+  EXPECT_EQ(model::RevisionsSince(forks, 2007, "a", 1003), std::nullopt);
 }
 
 TEST_F(TimelineTest, TheRecordIsBoundedAndNoIdIsUsedTwice) {
   std::set<std::string> ids;
   for (int i = 0; i < 40; ++i) {
-    Apply(model::BranchForUndoOfRecovery(cluster_, now_));
+    model::Fork(cluster_, "UndoRecovery", now_);
     ids.insert(model::CurrentTimelineId(cluster_));
   }
   EXPECT_EQ(ids.size(), 40U);
@@ -84,7 +87,7 @@ TEST_F(TimelineTest, TheRecordIsBoundedAndNoIdIsUsedTwice) {
 }
 
 TEST_F(TimelineTest, ARecoveryByAnOlderOperatorHasABranchTime) {
-  cluster_.meta.annotations[std::string(kAnnotationRecovered)] = FormatTime(now_);
+  cluster_.meta.annotations["quorate.dev/recovered-at"] = FormatTime(now_);
   EXPECT_EQ(model::BranchTimeOf(cluster_), now_);
 }
 

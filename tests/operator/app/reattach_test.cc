@@ -327,7 +327,7 @@ TEST_F(ReattachTest, BootstrapRestoreSaysWhichBackupItTookAndThatThereIsANewerOn
             R"("newerLocation":"default/a/u/y-9","newerRevision":"12"})";
       });
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
-  EXPECT_EQ(kube::Annotation(scene_.Cluster(), api::kAnnotationRestoredFrom),
+  EXPECT_EQ(kube::Annotation(scene_.Cluster(), "quorate.dev/restored-from"),
             "default/a/u/x-7, revision 7");
   EXPECT_EQ(scene_.Condition("OtherDataExists"), "True");
   const std::string source = kube::Annotation(scene_.Cluster(), api::kAnnotationNewerBackup);

@@ -29,7 +29,7 @@ TEST(RecoveredRunsTest, TheNewestBackupStaysAfterTwoRecoveries) {
   api::EtcdCluster cluster;
   cluster.meta.uid = "u";
   cluster.status.conditions = {{"Available", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
-  cluster.meta.annotations[std::string(api::kAnnotationRecovered)] =
+  cluster.meta.annotations["quorate.dev/recovered-at"] =
       api::FormatTime(kFirstDay + std::chrono::days(5));
   api::EtcdBackupSchedule schedule;
   schedule.spec.retention.keep_last = 1;
@@ -64,11 +64,10 @@ class ForkedRetentionTest : public testing::Test {
 
 // The upload of day-4 began before the recovery and ended after the first new backup.
 TEST_F(ForkedRetentionTest, TheOnlyBackupOfTheCurrentTimelineStays) {
-  cluster_.meta.annotations[std::string(model::kAnnotationTimelines)] =
-      backup_contract::FormatTimelines(
-          {{.id = "t2",
-            .cause = backup_contract::kCauseQuorumRecovery,
-            .start = api::FormatTime(kFirstDay + std::chrono::days(2))}});
+  cluster_.meta.annotations["quorate.dev/timelines"] = backup_contract::FormatTimelines(
+      {{.id = "t2",
+        .cause = backup_contract::kCauseQuorumRecovery,
+        .start = api::FormatTime(kFirstDay + std::chrono::days(2))}});
   std::vector<api::EtcdBackup> runs = {RunOfDay(1, 800), RunOfDay(3, 500), RunOfDay(4, 900)};
   runs[1].status.timeline = "t2";
   runs[2].status.timeline = backup_contract::kInitialTimeline;

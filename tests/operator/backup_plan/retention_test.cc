@@ -200,7 +200,7 @@ TEST(RetentionTest, BackupsFromBeforeARecoveryAreOlder) {
                                              GoodRun("now", "cafe", 31, 4)};
   api::EtcdBackupSchedule schedule;
   schedule.spec.retention.keep_last = 1;
-  cluster.meta.annotations[std::string(api::kAnnotationRecovered)] =
+  cluster.meta.annotations["quorate.dev/recovered-at"] =
       api::FormatTime(kNow + std::chrono::hours(3));
   const auto surplus = Surplus(schedule, cluster, runs, schedule::TimeZone::Utc(), kNow);
   ASSERT_EQ(surplus.size(), 2U);
@@ -211,7 +211,7 @@ TEST(RetentionTest, BackupsFromBeforeARecoveryAreOlder) {
 // The cluster returned to an earlier state, which began above all revisions, and then went back.
 TEST(RetentionTest, WhatWasGivenUpGoesBeforeWhatTheClusterHasNow) {
   api::EtcdCluster cluster = AvailableCluster();
-  cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+  cluster.meta.annotations["quorate.dev/incarnation"] =
       R"({"restore": "undo", "past": ["beef"], "restores": ["back", "undo"]})";
   const std::vector<api::EtcdBackup> runs = {
       GoodRun("before", "cafe", 40, 1), GoodRun("given-up-1", "beef", 1'000'000'040, 2),

@@ -63,7 +63,7 @@ TEST_F(ArchiveReplacementTest, ANewTimelineReachesTheArchiveAndTheBackups) {
   const std::string timelines = backup_contract::FormatTimelines(
       {{.id = "t2", .cause = backup_contract::kCauseRestore, .start = "2026-01-01T00:00:00Z"}});
   ChangeCluster([&](Json& cluster) {
-    cluster["metadata"]["annotations"][std::string(model::kAnnotationTimelines)] = timelines;
+    cluster["metadata"]["annotations"]["quorate.dev/timelines"] = timelines;
   });
   ExpectNewPod();
   EXPECT_EQ(TimelinesIn("a-archive"), timelines);

@@ -5,6 +5,7 @@
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/base_backup_controller.h"
 #include "operator/model/timeline.h"
+#include "tests/operator/api/history_edits.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
 namespace quorate::op::controllers {
@@ -351,9 +352,9 @@ TEST_F(ArchivePodTest, BackupsFromBeforeARestoreAreNoBaseBackups) {
 TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-    for (const auto& [key, value] : model::BranchForRestore({}, {}, now)) {
-      object["metadata"]["annotations"][key] = value.value();
-    }
+    api::EtcdCluster forked;
+    model::Fork(forked, "Undo", now);
+    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
   });
   Reconcile();
   RunPod();
@@ -367,9 +368,9 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
     const auto tomorrow =
         std::chrono::floor<std::chrono::seconds>(clock_.WallNow()) + std::chrono::hours(24);
-    for (const auto& [key, value] : model::BranchForRestore({}, {}, tomorrow)) {
-      object["metadata"]["annotations"][key] = value.value();
-    }
+    api::EtcdCluster forked;
+    model::Fork(forked, "Undo", tomorrow);
+    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
   });
   EXPECT_NE(Summary({Full(20)}).problem, "") << "a branch time in the future hides nothing";
 }

@@ -9,6 +9,7 @@
 #include "operator/api/names.h"
 #include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
+#include "tests/operator/api/history_edits.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -24,9 +25,7 @@ class BaseBackupTest : public testing::Test {
   void Pass(int minutes) { input_.now += std::chrono::minutes(minutes); }
   void Branch() {
     Pass(1);
-    for (const auto& [key, value] : model::BranchForUndoOfRecovery(input_.cluster, input_.now)) {
-      input_.cluster.meta.annotations[key] = *value;
-    }
+    model::Fork(input_.cluster, "UndoRecovery", input_.now);
     Pass(1);
   }
   void End(api::BackupPhase phase) {
@@ -147,7 +146,7 @@ TEST_F(BaseBackupTest, TheyStayWhileTheArchiveNeedsThemButNeverMoreThanFive) {
   EXPECT_EQ(Bases(), 5);
 
   const std::string source = input_.backups.front().meta.name;
-  input_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+  input_.cluster.meta.annotations["quorate.dev/incarnation"] =
       R"({"source": {"backupRef": ")" + source + R"("}})";
   input_.now += std::chrono::hours(720);
   Reconcile();

@@ -43,8 +43,9 @@ class RestoreObjectsTest : public BackupTest {
     return api_.Peek(resources::kPods, {"default", pod})["spec"]["containers"][0]["env"].dump();
   }
   std::optional<model::RestoreOrder> Order() {
-    return model::OrderOf(
-        *api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"})));
+    return model::HistoryOf(*api::FromJson<api::EtcdCluster>(
+                                api_.Peek(resources::kEtcdClusters, {"default", "a"})))
+        .order;
   }
   std::string Status(const std::string& field) {
     return kube::Text(api_.Peek(resources::kEtcdRestores, {"default", "back"}), "/status/" + field);

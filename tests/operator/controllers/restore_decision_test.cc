@@ -13,6 +13,7 @@
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
+#include "tests/operator/api/history_edits.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -21,23 +22,15 @@ using api::RestorePhase;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-void Write(api::EtcdCluster& cluster, const model::AnnotationChanges& changes) {
-  for (const auto& [key, value] : changes) {
-    if (value) cluster.meta.annotations[key] = *value;
-    if (!value) cluster.meta.annotations.erase(key);
-  }
-}
-
 void IssueOrder(restore::RestoreInput& input, const std::string& uid) {
-  Write(*input.cluster,
-        model::MakeOrder({uid, "of-" + uid, input.restore.spec.source, /*revision=*/90}));
+  model::Order(*input.cluster, {uid, "of-" + uid, input.restore.spec.source, /*revision=*/90});
 }
 
 void ExecuteOrder(restore::RestoreInput& input, const std::string& uid) {
   IssueOrder(input, uid);
-  const auto changes = model::BeginIncarnation(*input.cluster, uid);
+  const auto changes = model::BeginRestore(*input.cluster, uid, input.now);
   ASSERT_TRUE(changes.ok());
-  Write(*input.cluster, *changes);
+  model::Apply(*input.cluster, *changes);
 }
 
 void Serve(api::EtcdCluster& cluster, const std::string& id) {
@@ -381,7 +374,7 @@ TEST_F(TestRestoreTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApprova
 TEST_F(TestRestoreTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   RunTest(kNotReached);
   input_.now += std::chrono::hours(1);
-  Write(*input_.cluster, model::BranchForRestore(*input_.cluster, {}, input_.now));
+  model::Fork(*input_.cluster, "Undo", input_.now);
   EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
   RunTest(kPassed);
   ExpectToWait();
@@ -492,19 +485,19 @@ TEST(RestoreRecordTest, AnOrderRunsOnceAndRestoredRevisionsExceedAllThatClientsH
   std::int64_t floor = 0;
   for (const char* uid : {"r1", "r2", "r3"}) {
     ExecuteOrder(input, uid);
-    EXPECT_FALSE(model::BeginIncarnation(*input.cluster, uid).ok());
+    EXPECT_FALSE(model::BeginRestore(*input.cluster, uid, input.now).ok());
     IssueOrder(input, uid);
-    EXPECT_FALSE(model::OrderOf(*input.cluster)) << "it was already executed";
-    const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
-    EXPECT_GT(incarnation.floor, 2 * floor);
-    floor = incarnation.floor;
+    EXPECT_FALSE(model::HistoryOf(*input.cluster).order) << "it was already executed";
+    const model::LastRestore last_restore = model::HistoryOf(*input.cluster).last_restore;
+    EXPECT_GT(last_restore.floor, 2 * floor);
+    floor = last_restore.floor;
     EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "the status still has the old id";
     input.cluster->meta.annotations[std::string(api::kAnnotationClusterId)] =
-        incarnation.past.back();
+        last_restore.past.back();
     EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "an old manifest brought it back";
     Serve(*input.cluster, std::string("id-of-") + uid);
   }
-  EXPECT_EQ(model::IncarnationOf(*input.cluster).past,
+  EXPECT_EQ(model::HistoryOf(*input.cluster).last_restore.past,
             (std::vector<std::string>{"cafe", "id-of-r1", "id-of-r2"}));
 }
 
@@ -512,11 +505,11 @@ TEST(RestoreRecordTest, AnOrderRunsOnceAndRestoredRevisionsExceedAllThatClientsH
 // revision at which the restored cluster starts.
 std::int64_t RestoreRevision(restore::RestoreInput& input, const std::string& uid,
                              std::int64_t source_revision, std::int64_t newest) {
-  Write(*input.cluster, model::MakeOrder({uid, uid, input.restore.spec.source, newest, "",
-                                          "a/monday", source_revision}));
-  Write(*input.cluster, model::BeginIncarnation(*input.cluster, uid).value());
+  model::Order(*input.cluster,
+               {uid, uid, input.restore.spec.source, newest, "", "a/monday", source_revision});
+  model::Apply(*input.cluster, model::BeginRestore(*input.cluster, uid, input.now).value());
   Serve(*input.cluster, "id-of-" + uid);
-  return source_revision + model::RevisionBumpOf(model::IncarnationOf(*input.cluster));
+  return source_revision + model::RevisionBumpOf(model::HistoryOf(*input.cluster).last_restore);
 }
 
 // Revisions used to double with each restore, so the 34th one overflowed.
@@ -531,8 +524,9 @@ TEST(RestoreRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
       ASSERT_LT(start, (2 * i + 1) * model::kRevisionBumpMin) << uid;
       newest = start + 1000;
       if (i % 2 != 0) continue;
-      Write(*input.cluster, model::MakeOrder({"undo-" + uid, "undo", std::nullopt}));
-      Write(*input.cluster, model::BeginIncarnation(*input.cluster, "undo-" + uid).value());
+      model::Order(*input.cluster, {"undo-" + uid, "undo", std::nullopt});
+      model::Apply(*input.cluster,
+                   model::BeginRestore(*input.cluster, "undo-" + uid, input.now).value());
     }
   }
 }
@@ -549,11 +543,11 @@ TEST(RestoreRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
 TEST(RestoreRecordTest, ABootstrappedClusterIsRestoredAboveItsFirstBump) {
   restore::RestoreInput input = Begin();
   ExecuteOrder(input, "r1");
-  const std::int64_t first = model::IncarnationOf(*input.cluster).floor;
+  const std::int64_t first = model::HistoryOf(*input.cluster).last_restore.floor;
   input = Begin();
   input.cluster->spec.bootstrap.emplace().restore.emplace();
   ExecuteOrder(input, "r1");
-  EXPECT_GT(model::IncarnationOf(*input.cluster).floor, 2 * first);
+  EXPECT_GT(model::HistoryOf(*input.cluster).last_restore.floor, 2 * first);
 }
 
 }  // namespace

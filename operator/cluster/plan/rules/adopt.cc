@@ -24,7 +24,8 @@ constexpr PlanMaker kAdopt{"adopt volumes", api::Operation::kBootstrap};
 Volumes VolumesToAdopt(const View& view) {
   Volumes candidates = KeptVolumes(view);
   for (const VolumeFacts* volume : OwnVolumes(view)) {
-    if (!IsPast(view.desired().incarnation, volume->cluster_id)) candidates.push_back(volume);
+    if (!IsPast(view.desired().history.last_restore, volume->cluster_id))
+      candidates.push_back(volume);
   }
   return VolumesOfLastMembers(std::move(candidates));
 }
@@ -83,7 +84,7 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
 Verdict Adopt(const View& view) {
   const bool is_new = !view.formed() && view.observed().slots.empty();
   if (!is_new || view.desired().deleted()) return std::nullopt;
-  if (view.desired().incarnation.source) return std::nullopt;  // an approved EtcdRestore
+  if (view.desired().history.last_restore.source) return std::nullopt;  // an approved EtcdRestore
   const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
   if (bootstrap.migrate_from || bootstrap.adopt == false) return std::nullopt;
   const Volumes volumes = VolumesToAdopt(view);

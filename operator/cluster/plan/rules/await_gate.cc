@@ -18,7 +18,8 @@ Plan AwaitGate(const View& view, const PlanMaker& plans, const Hold& hold, const
                         .then = std::move(then)})
                .value_or(wait);
   }
-  if (!hold.in_progress() || wait.NeedsUser()) wait.operation = api::Operation::kNone;
+  if (!hold.in_progress() || (wait.NeedsUser() && !wait.IsRefused()))
+    wait.operation = api::Operation::kNone;
   return wait;
 }
 

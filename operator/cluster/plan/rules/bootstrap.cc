@@ -145,7 +145,8 @@ std::string SourceOfSeed(const PodFacts& pod) {
 
 Verdict StartSeed(const View& view, const MemberView& seed) {
   const std::string& name = seed.name;
-  if (const std::string& difference = view.desired().incarnation.difference; !difference.empty()) {
+  if (const std::string& difference = view.desired().history.last_restore.failure;
+      !difference.empty()) {
     return kBootstrap.Stop(difference,
                            "the restore to be undone (an EtcdRestore with undo: true), or another "
                            "backup to be restored");
@@ -213,7 +214,7 @@ std::string SeedName(const View& view) {
       return volume.retained && volume.member == name;
     });
   };
-  std::string key = view.desired().uid() + view.desired().incarnation.restore;
+  std::string key = view.desired().uid() + view.desired().history.last_restore.restore;
   while (true) {
     const std::string name = view.desired().name() + "-" + ToHex(Sha256::Of(key)).substr(0, 5);
     if (!has_kept_volume(name)) return name;

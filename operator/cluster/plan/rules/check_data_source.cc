@@ -33,7 +33,7 @@ Plan BlockStart(const View& view, const Plan& blocked, std::string reason,
 
 Verdict CheckPrunedMigration(const View& view) {
   // After an in-place restore, spec.bootstrap no longer says where the data comes from.
-  const bool restored = !view.desired().incarnation.restore.empty();
+  const bool restored = !view.desired().history.last_restore.restore.empty();
   if (!view.observed().data_source.migrate_from_pruned || restored) return std::nullopt;
   for (const Rule rule : {FinishInFlight, Bootstrap}) {
     const Verdict next = rule(view);

@@ -18,14 +18,14 @@ MemberId RecordedId(const Slot& slot) {
 std::string ConflictOfCluster(const View& view) {
   const std::string& told = view.desired().cluster.status.cluster_id;
   const ClusterId in_status = ParseClusterId(told);
-  const model::Incarnation& incarnation = view.desired().incarnation;
+  const model::LastRestore& last_restore = view.desired().history.last_restore;
   std::string conflict;
-  if (in_status.value != 0 && in_status != view.cluster_id() && !IsPast(incarnation, told)) {
+  if (in_status.value != 0 && in_status != view.cluster_id() && !IsPast(last_restore, told)) {
     conflict = "status.clusterID is " + ToHex(in_status.value) + ", but the annotation has " +
                ToHex(view.cluster_id().value);
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
-    if (!view.formed() && !volume.cluster_id.empty() && !IsPast(incarnation, volume.cluster_id)) {
+    if (!view.formed() && !volume.cluster_id.empty() && !IsPast(last_restore, volume.cluster_id)) {
       conflict = "PVC " + volume.name + " holds data of cluster " + volume.cluster_id +
                  ", but there is no record that this cluster was bootstrapped";
     }

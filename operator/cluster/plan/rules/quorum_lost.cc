@@ -69,7 +69,7 @@ std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   std::string restart = "members to restart on their volumes" + HintFor(view);
-  if (!view.desired().former.returning.empty()) {
+  if (!view.desired().history.former.returning.empty()) {
     return restart + "; to revert to the members that ran before them: " + UndoCommand(view);
   }
   if (outlook.failed.empty() || view.list_known()) return restart;
@@ -96,7 +96,7 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
 
 // Which members are lost, if that is known.
 std::string DescribeLoss(const View& view, const QuorumAssessment& outlook) {
-  const bool undoing = !view.desired().former.returning.empty();
+  const bool undoing = !view.desired().history.former.returning.empty();
   if (undoing || outlook.failed.empty() || view.list_known()) return "";
   return "; " + outlook.failed + " cannot recover" +
          (outlook.IsPermanentlyLost() ? "" : ", but the others are enough for a quorum");
@@ -124,7 +124,7 @@ Verdict QuorumLost(const View& view) {
   if (outlook.IsPermanentlyLost() && !view.list_known()) wait.outcome = WaitingForUser();
   if (outlook.AllowsRecovery()) {
     wait.look_again = view.now() + std::chrono::seconds(10);
-    if (view.desired().former.returning.empty()) {
+    if (view.desired().history.former.returning.empty()) {
       wait.wait_reason = api::WaitReason::kRecoveryApproval;
     }
   }

@@ -75,7 +75,7 @@ Verdict StopAtNewerData(const View& view) {
   const Volumes last = VolumesOfLastMembers(OwnVolumes(view));
   const auto is_known = [&](const VolumeFacts* volume) {
     return HoldsOurData(view, *volume) ||
-           (!volume->retained && IsPast(view.desired().incarnation, volume->cluster_id));
+           (!volume->retained && IsPast(view.desired().history.last_restore, volume->cluster_id));
   };
   if (last.empty() || std::ranges::any_of(last, is_known)) return std::nullopt;
   return kReattachBlocked.Stop(
@@ -122,7 +122,7 @@ Verdict RecordNewUid(const View& view) {
 // The record of a quorum recovery identifies PVCs by UID. If it lost track of a re-created PVC, a
 // member with pre-recovery data could start alongside the current members.
 Verdict RelinkFormerVolumes(const View& view) {
-  const model::FormerMembers& before = view.desired().former;
+  const model::FormerMembers& before = view.desired().history.former;
   if (before.volumes.empty() && before.returning.empty()) return std::nullopt;
   model::FormerMembers record = before;
   for (const VolumeFacts* volume : OwnVolumes(view)) {
@@ -157,7 +157,7 @@ Verdict DropStaleMember(const View& view) {
 Verdict ReportMissingData(const View& view) {
   const bool migrates = view.spec().bootstrap && view.spec().bootstrap->migrate_from;
   if (!view.formed() || view.list_known() || view.voters() > 0 || migrates) return std::nullopt;
-  if (view.desired().order || CountVolumesInUse(view) > 0) return std::nullopt;
+  if (view.desired().history.order || CountVolumesInUse(view) > 0) return std::nullopt;
   return kReattachBlocked.Wait<WaitingForUser>(
       "", "no PVC with the data of etcd cluster " + ToHex(view.cluster_id().value) + " is in use",
       "its PVCs to be restored, or an EtcdRestore from a backup; to start a new cluster instead, "

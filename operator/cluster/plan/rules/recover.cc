@@ -103,8 +103,8 @@ Verdict RecordOthers(const View& view, const MemberView& survivor) {
     others.volumes.push_back({volume == nullptr ? "" : volume->uid, member.name,
                               volume != nullptr && member.joined && !IsDamaged(member)});
   }
-  others.since = view.desired().former.since;
-  if (others == view.desired().former) return std::nullopt;
+  others.since = view.desired().history.former.since;
+  if (others == view.desired().history.former) return std::nullopt;
   others.since = view.now();
   return kRecover.Act(
       RecordFormerMembers{others}, survivor.name,
@@ -156,7 +156,7 @@ Verdict Recover(const View& view) {
   }
   // An undo is restarting the former members. If they do not start, the user can revert to the
   // members that ran before them.
-  if (!view.desired().former.returning.empty()) return std::nullopt;
+  if (!view.desired().history.former.returning.empty()) return std::nullopt;
   if (IsRecoveringFromSurvivor(view)) {
     const MemberView& survivor = *OnlyMember(view);
     Verdict ended = StopOtherMembers(view, survivor);

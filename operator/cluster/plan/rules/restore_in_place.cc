@@ -43,7 +43,7 @@ bool CanServeAgain(const VolumeFacts& volume, const std::string& cluster_id) {
 // ---- before BeginAnew
 
 std::string UndoRestoreBlocker(const View& view) {
-  const auto& past = view.desired().incarnation.past;
+  const auto& past = view.desired().history.last_restore.past;
   const bool possible =
       !past.empty() && std::ranges::any_of(view.observed().stray_volumes, [&](const auto& volume) {
         return CanServeAgain(volume, past.back());
@@ -155,10 +155,7 @@ Verdict ExecuteOrder(const View& view, const model::RestoreOrder& order) {
   if (!obstacle.empty()) {
     if (Verdict back = Reinstate(view, "the restore cannot continue")) return back;
     constexpr PlanMaker kIdle{kRestoreRule, api::Operation::kNone};
-    return kIdle.Wait("", why,
-                      obstacle + "; to cancel the restore: kubectl -n " + view.desired().ns() +
-                          " annotate etcdcluster " + view.desired().name() + " " +
-                          std::string(api::kAnnotationRestore) + "-");
+    return kIdle.Wait("", why, obstacle);
   }
   if (view.formed() && ParseClusterId(view.observed().annotated_cluster_id) != view.cluster_id()) {
     return std::nullopt;  // Surroundings records the cluster ID first
@@ -184,7 +181,8 @@ Verdict RemoveLeftovers(const View& view) {
   const std::string seed = view.formed() ? "" : SeedName(view);
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
-    const bool past = volume != nullptr && IsPast(view.desired().incarnation, volume->cluster_id);
+    const bool past =
+        volume != nullptr && IsPast(view.desired().history.last_restore, volume->cluster_id);
     const bool over = view.formed() ? past && member.listed == nullptr : member.name != seed;
     if (member.slot == nullptr || !over) continue;
     const PodFacts* pod = member.pod();
@@ -219,7 +217,7 @@ Verdict AcceptOldPeerUrls(const View& view, const VolumeFacts& volume) {
 
 // Retains the volumes of the replaced cluster, then adopts the volumes that an undo uses again.
 Verdict SettleVolumes(const View& view) {
-  const model::Incarnation& current = view.desired().incarnation;
+  const model::LastRestore& current = view.desired().history.last_restore;
   const std::string id = ToHex(view.cluster_id().value);
   const auto& volumes = view.observed().stray_volumes;
   const auto serves_again = [&](const VolumeFacts& volume) { return CanServeAgain(volume, id); };
@@ -263,7 +261,7 @@ std::string OwnNameOf(const View& view, const ListedMember& listed) {
 
 // A member whose volume is lost also gets its slot back, so that ReplaceFailed replaces it.
 Verdict RecordMembers(const View& view) {
-  if (view.desired().incarnation.source || !view.list_known()) return std::nullopt;
+  if (view.desired().history.last_restore.source || !view.list_known()) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr) continue;
     const std::string name = OwnNameOf(view, *member.listed);
@@ -279,9 +277,9 @@ Verdict RecordMembers(const View& view) {
 
 Verdict RestoreInPlace(const View& view) {
   const Desired& desired = view.desired();
-  const bool restored = !desired.incarnation.restore.empty();
+  const bool restored = !desired.history.last_restore.restore.empty();
   if (Verdict left = restored ? RemoveLeftovers(view) : std::nullopt) return left;
-  if (desired.order) return ExecuteOrder(view, *desired.order);
+  if (desired.history.order) return ExecuteOrder(view, *desired.history.order);
   if (Verdict back = Reinstate(view, "the restore was cancelled")) return back;
   if (!restored) return std::nullopt;
   if (Verdict volumes = SettleVolumes(view)) return volumes;

@@ -19,6 +19,7 @@ using Rule = Verdict (*)(const View&);
 
 Verdict Finalize(const View& view);
 Verdict Paused(const View& view);
+Verdict CheckHistory(const View& view);
 Verdict Reattach(const View& view);
 Verdict RestoreInPlace(const View& view);
 Verdict Adopt(const View& view);

@@ -75,7 +75,8 @@ bool HasRestoreFinished(const RestoreCandidateFacts& candidates) {
 bool MayRestoreAutomatically(const View& view) {
   if (view.spec().repair.total_loss != api::Automation::kAuto) return false;
   const RestoreCandidateFacts& candidates = view.observed().restore_candidates;
-  if (HasRestoreFinished(candidates) || view.desired().incarnation.name == candidates.restore)
+  if (HasRestoreFinished(candidates) ||
+      view.desired().history.last_restore.name == candidates.restore)
     return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     if (!view.IsVoter(member)) return true;
@@ -96,7 +97,7 @@ const RestoreCandidate* Chosen(const View& view) {
 
 bool PrefersBackupToSurvivor(const View& view) {
   return NamedBackup(view) != nullptr && !view.HasQuorum() &&
-         view.desired().former.returning.empty() && AssessQuorum(view).AllowsRecovery();
+         view.desired().history.former.returning.empty() && AssessQuorum(view).AllowsRecovery();
 }
 
 // The revision is preferred, because the status has the end of the archive only to the second.

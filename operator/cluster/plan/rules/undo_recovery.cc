@@ -1,5 +1,5 @@
 // UndoRecovery: keeps the members from before and after a quorum recovery apart, and switches from
-// one set to the other when the user asks for it (operator/model/former_members.h,
+// one set to the other when the user asks for it (operator/model/history.h,
 // operator/cluster/plan/undo.h). This rule runs after the identity rules.
 //
 // The order of steps prevents both sets from running at once. First all pods are stopped; up to
@@ -54,7 +54,7 @@ Verdict RemoveLeftBehind(const View& view, const MemberView& member) {
 // Whether the EtcdMember belongs to the set that was just swapped out, and has no volume that would
 // show this.
 bool IsLeftOver(const View& view, const MemberView& member) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   if (former.returning.empty() || view.list_known() || member.volume() != nullptr) return false;
   return std::ranges::find(former.returning, member.name, &model::FormerVolume::member) ==
          former.returning.end();
@@ -62,7 +62,7 @@ bool IsLeftOver(const View& view, const MemberView& member) {
 
 // During a recovery, Recover and FinishInFlight stop the members that are left behind.
 Verdict KeepApart(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   for (const MemberView& member : view.members()) {
     if (!IsAmong(former.volumes, member.volume()) && !IsLeftOver(view, member)) continue;
     if (!former.undone && IsLeftBehind(member)) continue;
@@ -90,7 +90,7 @@ Verdict KeepApart(const View& view) {
 // Creates a slot for a listed member that has none, because its volume is lost or belonged to the
 // set that was swapped out.
 Verdict RecordListed(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr) continue;
     for (const auto* volumes : {&former.returning, &former.volumes}) {
@@ -108,7 +108,7 @@ Verdict RecordListed(const View& view) {
 }
 
 Verdict RestartFormerMembers(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   if (former.returning.empty()) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (!member.leaving || view.list_known() || !IsAmong(former.returning, member.volume()))
@@ -164,7 +164,7 @@ Verdict StopAllPods(const View& view) {
 // never have run alone. It then cannot serve without the others, so it is not possible to switch
 // back to it.
 model::FormerMembers SwapMemberSets(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
+  const model::FormerMembers& former = view.desired().history.former;
   model::FormerMembers next;
   next.since = view.now();
   next.undone = true;
@@ -199,7 +199,7 @@ Verdict RevertToFormerMembers(const View& view) {
     return kIdle.Wait("", "an undo of the quorum recovery was requested",
                       obstacle + "; to cancel it: kubectl -n " + view.desired().ns() +
                           " annotate etcdcluster " + view.desired().name() + " " +
-                          std::string(model::kAnnotationUndoRecovery) + "-");
+                          std::string(api::kAnnotationUndoRecovery) + "-");
   }
   if (ParseClusterId(view.observed().annotated_cluster_id) != view.cluster_id()) {
     return std::nullopt;  // Surroundings records the cluster ID first
@@ -213,8 +213,8 @@ Verdict RevertToFormerMembers(const View& view) {
 }  // namespace
 
 Verdict UndoRecovery(const View& view) {
-  const model::FormerMembers& former = view.desired().former;
-  if (!view.formed() || view.desired().order || former.voters == 0) return std::nullopt;
+  const model::FormerMembers& former = view.desired().history.former;
+  if (!view.formed() || view.desired().history.order || former.voters == 0) return std::nullopt;
   if (Verdict apart = KeepApart(view)) return apart;
   Verdict change = IsUndoApproved(view) ? RevertToFormerMembers(view) : std::nullopt;
   if (change && change->IsFinal()) return change;

@@ -226,7 +226,7 @@ TEST_F(ArchiveAheadTest, TheUserMayStillChooseTheSurvivorWhichStartsATimeline) {
   Pass(100);
   EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 1u);
-  EXPECT_THAT(Timelines(), HasSubstr(R"("parent":"initial","cause":"QuorumRecovery")"));
+  EXPECT_THAT(Timelines(), HasSubstr(R"("cause":"QuorumRecovery")"));
 }
 
 TEST_F(TotalLossTest, UnreachableNodesAreNotATotalLoss) {

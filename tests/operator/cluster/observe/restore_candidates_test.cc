@@ -64,7 +64,7 @@ TEST_F(RestoreCandidatesTest, TheStateWithTheMistakeIsOfferedLast) {
   MakeBackup("monday", "1");
   MakeBackup("tuesday", "1");
   MakeBackup("restore-before", "1");
-  desired_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+  desired_.cluster.meta.annotations["quorate.dev/incarnation"] =
       R"({"past": ["1"], "source": {"backupRef": "monday"}})";
   EXPECT_THAT(Offered(), ElementsAre("monday", "restore-before (given up)", "tuesday (given up)"));
   MakeBackup("wednesday", "2");
@@ -83,7 +83,7 @@ TEST_F(RestoreCandidatesTest, TheBackupThatTheUserNamesIsFoundHoweverOldItIs) {
 TEST_F(RestoreCandidatesTest, AfterASecondLossAllDataOfTheFirstRestoreIsOffered) {
   MakeBackup("monday", "1");
   MakeBackup("tuesday", "1");
-  desired_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+  desired_.cluster.meta.annotations["quorate.dev/incarnation"] =
       R"({"past": ["1"], "restores": ["r1"], "source": {"backupRef": "monday", "revision": 613}})";
   desired_.cluster.meta.annotations[std::string(api::kAnnotationRecover)] = "monday";
   const auto found = FindRestoreCandidates(desired_, observed_, reader_);

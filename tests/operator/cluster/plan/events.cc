@@ -242,7 +242,7 @@ std::vector<Event> RestoreEvents() {
            [](Model& model) {
              if (!model.variant().restore_pending) return false;
              model.Edit(kWithdrawEdit, [](api::EtcdCluster& one) {
-               one.meta.annotations.erase(std::string(api::kAnnotationRestore));
+               one.meta.annotations.erase("quorate.dev/restore");
              });
              return true;
            }),

@@ -4,6 +4,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "tests/operator/api/history_edits.h"
 #include "tests/operator/cluster/plan/model.h"
 
 namespace quorate::op::plan {
@@ -174,8 +175,8 @@ bool Model::BringMachinesBack() {
 }
 
 bool Model::UndoRecovery() {
-  const std::string key(model::kAnnotationUndoRecovery);
-  if (variant().desired.former.voters == 0) return false;
+  const std::string key(api::kAnnotationUndoRecovery);
+  if (variant().desired.history.former.voters == 0) return false;
   if (variant().cluster.meta.annotations.contains(key)) return false;
   Edit(kUndoEdit,
        [&](api::EtcdCluster& cluster) { cluster.meta.annotations[key] = cluster.meta.uid; });
@@ -189,12 +190,12 @@ void Model::Order(std::optional<api::RestoreSpec> source) {
   order.source = std::move(source);
   order.revision = HasQuorum() ? static_cast<std::int64_t>(state.revision) : 0;
   api::EtcdCluster cluster = variant().cluster;
-  for (const auto& [key, value] : model::MakeOrder(order)) cluster.meta.annotations[key] = *value;
+  model::Order(cluster, order);
   state.variant = symbols_.Put(cluster);
 }
 
 bool Model::UndoRestore() {
-  const auto& past = variant().desired.incarnation.past;
+  const auto& past = variant().desired.history.last_restore.past;
   if (past.empty()) return false;
   const auto last = static_cast<Formation>(ParseHex(past.back()).value_or(0));
   const bool possible = std::ranges::any_of(state, [&](const MemberState& member) {

@@ -49,7 +49,7 @@ void Model::Start(MemberState& member) {
     return;
   }
   if (pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) {
-    if (state.backup_damaged && symbols_.IncarnationOf(pod.forms).source) return fail(1);
+    if (state.backup_damaged && symbols_.LastRestoreOf(pod.forms).source) return fail(1);
     Form(member);
     pod.running = true;
     return;
@@ -69,7 +69,7 @@ void Model::Start(MemberState& member) {
 }
 
 void Model::Form(MemberState& member) {
-  const model::Incarnation& incarnation = symbols_.IncarnationOf(member.pod.forms);
+  const model::LastRestore& last_restore = symbols_.LastRestoreOf(member.pod.forms);
   if (state.formed != 0 && HasQuorum()) Violate("a second cluster was formed", member.name);
   if (state.formed != 0 && variant().recorded != 0) {
     Violate("a cluster was formed although its id was on record", member.name);
@@ -80,16 +80,16 @@ void Model::Form(MemberState& member) {
   if (has_data && !IsPast(state.formed)) {
     Violate("a cluster was formed beside newer data, and nobody had asked for that", member.name);
   }
-  if (NumberOfRestore(incarnation.restore) > state.restores) {
+  if (NumberOfRestore(last_restore.restore) > state.restores) {
     Violate("a restore ran without approval", member.name);
   }
-  if (incarnation.restore != variant().desired.incarnation.restore) {
+  if (last_restore.restore != variant().desired.history.last_restore.restore) {
     Violate("a cluster was formed too late", member.name);
   }
   SwitchTo(++state.formations);
   state.former_revision = state.revision;
-  if (incarnation.source) {
-    state.revision = static_cast<std::uint64_t>(incarnation.floor) + 3;
+  if (last_restore.source) {
+    state.revision = static_cast<std::uint64_t>(last_restore.floor) + 3;
     if (state.revision <= state.newest_revision) {
       Violate("restored data reuses revisions that clients have seen", member.name);
     }
@@ -165,7 +165,7 @@ void Model::LeaveBehind(const MemberState& alone) {
 // A server starts with data that was left behind, and has the member list from that time.
 bool Model::SwapMemberSets(const MemberState& starting) {
   const std::string uid = UidText('v', starting.name, starting.volume.uid);
-  if (starting.volume.era == kForgotten || variant().desired.former.Has(uid)) {
+  if (starting.volume.era == kForgotten || variant().desired.history.former.Has(uid)) {
     Violate("a member was started on a volume that was left behind", starting.name);
     return false;
   }

@@ -37,7 +37,7 @@ struct PodState {
   bool terminating = false;
   bool silent = false;        // its server does not respond
   Formation expects = 0;      // 0: any
-  std::uint8_t forms = 0;     // the incarnation that it may form the cluster for
+  std::uint8_t forms = 0;     // the last restore that it may form the cluster for
   std::uint8_t exit = 0;      // the last exit code; 0: none
   std::uint8_t restarts = 0;  // none, 1, or kManyRestarts
   std::uint16_t unused = 0;

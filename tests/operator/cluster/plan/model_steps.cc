@@ -9,6 +9,7 @@
 #include "operator/cluster/plan/view.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
+#include "tests/operator/api/history_edits.h"
 #include "tests/operator/cluster/plan/model.h"
 
 namespace quorate::op::plan {
@@ -136,7 +137,7 @@ template <>
 bool Model::Act(const AdoptVolume& step, bool fresh) {
   MemberState* member = WithClaim(step.uid);
   if (member == nullptr) return true;
-  const auto& returning = variant().desired.former.returning;
+  const auto& returning = variant().desired.history.former.returning;
   const bool returns =
       std::ranges::find(returning, step.uid, &model::FormerVolume::uid) != returning.end();
   if (fresh && member->volume.kept_for == 0 && !returns) {
@@ -210,14 +211,15 @@ bool Model::Act(const CreatePod& step, bool fresh) {
     return false;
   }
   if (!forms && IsPast(FormationOf(step.cluster_id))) return false;
-  if (!forms && variant().desired.former.Has(UidText('v', member->name, member->volume.uid)))
+  if (!forms &&
+      variant().desired.history.former.Has(UidText('v', member->name, member->volume.uid)))
     return false;
   PodState pod;
   pod.uid = FreshUid(*member, 0);
   pod.created = state.now;
   pod.start = static_cast<std::uint8_t>(step.start);
   pod.expects = FormationOf(step.cluster_id);
-  pod.forms = variant().incarnation;
+  pod.forms = variant().last_restore;
   pod.initial_cluster = symbols_.PutInitialCluster(step.initial_cluster);
   if (fresh && !forms && member->volume.data == 0)
     CheckInitialCluster(*member, pod.initial_cluster);
@@ -447,15 +449,10 @@ bool Model::Act(const BeginAnew& step, bool) {
   });
   api::EtcdCluster before = variant().cluster;
   before.status.cluster_id = state.status_id == 0 ? "" : ToHex(IdOf(state.status_id).value);
-  const auto changes = model::BeginIncarnation(before, step.restore);
+  const auto changes = model::BeginRestore(before, step.restore, {});
   if (left || !changes.ok()) return false;
-  Edit(kBeginAnewEdit + state.status_id, [&](api::EtcdCluster& cluster) {
-    for (const auto& [key, value] : *changes) {
-      if (value) cluster.meta.annotations[key] = *value;
-      if (!value) cluster.meta.annotations.erase(key);
-    }
-    cluster.meta.annotations.erase(std::string(model::kAnnotationUndoRecovery));
-  });
+  Edit(kBeginAnewEdit + state.status_id,
+       [&](api::EtcdCluster& cluster) { model::Apply(cluster, *changes); });
   state.full_since = state.compacted = state.disarmed = 0;
   state.full_revision = 0;
   return true;
@@ -469,10 +466,11 @@ bool Model::Act(const RecordFormerMembers& step, bool fresh) {
   if (!fresh || (step.takes_over && runs)) return false;
   api::EtcdCluster cluster = variant().cluster;
   api::Labels& annotations = cluster.meta.annotations;
-  annotations[std::string(model::kAnnotationFormerMembers)] =
-      model::RecordOfFormerMembers(step.record);
+  model::History history = variant().desired.history;
+  history.former = step.record;
+  model::Apply(cluster, model::WriteHistory(history));
   if (step.takes_over) {
-    annotations.erase(std::string(model::kAnnotationUndoRecovery));
+    annotations.erase(std::string(api::kAnnotationUndoRecovery));
     annotations.erase(std::string(api::kAnnotationRecover));
   }
   state.variant = symbols_.Put(cluster);

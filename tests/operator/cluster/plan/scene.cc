@@ -72,7 +72,7 @@ class Scene {
     }
     const auto* others = plan.step() ? std::get_if<RecordFormerMembers>(&*plan.step()) : nullptr;
     if (others && cluster_.others_on_record()) {
-      desired_.former = others->record;
+      desired_.history.former = others->record;
       plan = MakePlan(desired_, observed_, kNow);
     }
     return Describe(plan);

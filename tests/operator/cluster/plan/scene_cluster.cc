@@ -41,7 +41,7 @@ bool SceneCluster::Request(const std::string& word, const std::string& value) {
       {"paused", [&] { cluster.spec.paused = true; }},
       {"recover", [&] { cluster.meta.annotations[std::string(api::kAnnotationRecover)] = value; }},
       {"undo",
-       [&] { cluster.meta.annotations[std::string(model::kAnnotationUndoRecovery)] = value; }},
+       [&] { cluster.meta.annotations[std::string(api::kAnnotationUndoRecovery)] = value; }},
       {"quorum-loss",
        [&] { cluster.spec.repair.quorum_loss = *api::FromWord<api::Automation>(value); }},
       {"policy", [&] { cluster.spec.repair.policy = api::Automation::kOff; }},
@@ -243,8 +243,9 @@ void SceneCluster::AddRestoreCandidates(const std::string& names) {
 
 // An EtcdRestore was approved, and waits to be carried out.
 void SceneCluster::Order(const std::string& name, std::optional<api::RestoreSpec> source) {
-  desired_.order = model::RestoreOrder{"uid-of-" + name, name, std::move(source)};
-  if (!desired_.order->source) desired_.incarnation = {"r1", "r1", {}, 0, {kPast}, {"r1"}};
+  desired_.history.order = model::RestoreOrder{"uid-of-" + name, name, std::move(source)};
+  if (!desired_.history.order->source)
+    desired_.history.last_restore = {"r1", "r1", {}, 0, {kPast}, {"r1"}};
 }
 
 std::vector<model::FormerVolume> SceneCluster::VolumesOf(const std::string& names) {
@@ -256,20 +257,20 @@ std::vector<model::FormerVolume> SceneCluster::VolumesOf(const std::string& name
 
 // The cluster was recovered without these members an hour ago.
 void SceneCluster::LeaveBehind(const std::string& names, std::int32_t voters) {
-  desired_.former.voters = voters;
-  desired_.former.volumes = VolumesOf(names);
-  desired_.former.since = kNow - minutes(60);
+  desired_.history.former.voters = voters;
+  desired_.history.former.volumes = VolumesOf(names);
+  desired_.history.former.since = kNow - minutes(60);
 }
 
 // These members have been serving again since then.
 void SceneCluster::BringBack(const std::string& names) {
-  desired_.former.undone = true;
-  desired_.former.returning = VolumesOf(names);
+  desired_.history.former.undone = true;
+  desired_.history.former.returning = VolumesOf(names);
 }
 
 // BeginAnew was the last step.
 void SceneCluster::Begin(const std::string& name, std::optional<api::RestoreSpec> source) {
-  model::Incarnation& now = desired_.incarnation;
+  model::LastRestore& now = desired_.history.last_restore;
   now = {"uid-of-" + name, name, std::move(source), 0, {kPast}, {"uid-of-" + name}};
   observed_.members.reset();
   if (!now.source) return;

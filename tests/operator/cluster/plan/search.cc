@@ -257,7 +257,7 @@ bool Search::Heal() {
   }
   ill |= model_.BringMachinesBack();
   ill |= model_.OpenGate();
-  const std::string undo(model::kAnnotationUndoRecovery);
+  const std::string undo(api::kAnnotationUndoRecovery);
   if (model_.variant().cluster.meta.annotations.contains(undo)) {
     ill = true;
     model_.Edit(kForgetUndoEdit, [&](api::EtcdCluster& one) { one.meta.annotations.erase(undo); });
@@ -273,7 +273,7 @@ bool Search::Heal() {
 bool Search::IsOutOfDate(const LateStep& late) const {
   if (std::holds_alternative<SetEncryption>(late.step)) return late.variant != model_.state.variant;
   return std::holds_alternative<LatchClusterId>(late.step) &&
-         symbols_.VariantOf(late.variant).incarnation != model_.variant().incarnation;
+         symbols_.VariantOf(late.variant).last_restore != model_.variant().last_restore;
 }
 
 bool Search::Take(Transition transition) {

@@ -27,7 +27,7 @@ TEST(ExploreTest, ARestoreIsCarriedOutOnceAndOnlyIfItWasApproved) {
   ASSERT_TRUE(Converge(world));
   const std::vector<std::string> before = world.names;
   world.RestoreInPlace();
-  const std::string key(api::kAnnotationRestore);
+  const std::string key("quorate.dev/restore");
   const std::string order = world.cluster.meta.annotations.at(key);
   world.Withdraw();
   ASSERT_TRUE(Converge(world));

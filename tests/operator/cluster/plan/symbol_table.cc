@@ -79,7 +79,7 @@ SymbolTable::SymbolTable() {
     const std::string digits = std::to_string(100 + name).substr(1);
     SetName(name, "a-s" + digits);
   }
-  incarnations_.emplace_back();
+  last_restores_.emplace_back();
 }
 
 Word SymbolTable::Put(std::string_view text) {
@@ -146,7 +146,10 @@ void SymbolTable::NoteAccepted(Word revision, api::Encryption phase) {
   accepted_[revision] = accepted;
 }
 
-Word SymbolTable::Put(const api::EtcdCluster& cluster) {
+Word SymbolTable::Put(api::EtcdCluster cluster) {
+  // They would tell apart states that only differ in how they were reached.
+  cluster.meta.annotations.erase("quorate.dev/history");
+  cluster.meta.annotations.erase("quorate.dev/timelines");
   for (std::size_t i = variants_.size() - 1; i > 0; --i) {
     const api::EtcdCluster& known = variants_[i]->cluster;
     // Most differ in their annotations, which are compared faster than specs.
@@ -171,17 +174,17 @@ Word SymbolTable::Put(const api::EtcdCluster& cluster) {
   if (recorded != cluster.meta.annotations.end()) {
     made->recorded = static_cast<Formation>(ParseHex(recorded->second).value_or(0));
   }
-  for (const std::string& id : made->desired.incarnation.past) {
+  for (const std::string& id : made->desired.history.last_restore.past) {
     made->past |= std::uint64_t{1} << (ParseHex(id).value_or(0) % 64);
   }
-  made->incarnation = Put(made->desired.incarnation);
-  made->restore_pending = made->desired.order.has_value();
+  made->last_restore = Put(made->desired.history.last_restore);
+  made->restore_pending = made->desired.history.order.has_value();
   made->may_recover = cluster.spec.repair.quorum_loss == api::Automation::kAuto ||
                       cluster.meta.annotations.contains(std::string(api::kAnnotationRecover));
-  const model::FormerMembers& former = made->desired.former;
+  const model::FormerMembers& former = made->desired.history.former;
   made->swaps_member_sets =
       !former.returning.empty() ||
-      cluster.meta.annotations.contains(std::string(model::kAnnotationUndoRecovery));
+      cluster.meta.annotations.contains(std::string(api::kAnnotationUndoRecovery));
   for (const auto* volumes : {&former.volumes, &former.returning}) {
     for (const model::FormerVolume& one : *volumes) {
       made->left_behind |= std::uint64_t{1} << FindName(one.member);
@@ -196,14 +199,14 @@ Word SymbolTable::Put(const api::EtcdCluster& cluster) {
   return static_cast<Word>(variants_.size() - 1);
 }
 
-std::uint8_t SymbolTable::Put(const model::Incarnation& incarnation) {
-  const auto known = std::ranges::find(incarnations_, incarnation);
-  if (known != incarnations_.end()) {
-    return static_cast<std::uint8_t>(known - incarnations_.begin());
+std::uint8_t SymbolTable::Put(const model::LastRestore& last_restore) {
+  const auto known = std::ranges::find(last_restores_, last_restore);
+  if (known != last_restores_.end()) {
+    return static_cast<std::uint8_t>(known - last_restores_.begin());
   }
-  incarnations_.push_back(incarnation);
-  CHECK(incarnations_.size() < 256);
-  return static_cast<std::uint8_t>(incarnations_.size() - 1);
+  last_restores_.push_back(last_restore);
+  CHECK(last_restores_.size() < 256);
+  return static_cast<std::uint8_t>(last_restores_.size() - 1);
 }
 
 Word SymbolTable::Edited(Word variant, std::uint32_t key,
@@ -231,9 +234,9 @@ PodRecipe SymbolTable::RecipeOf(Word variant, const std::string& parts) {
 
 Word SymbolTable::Put(const Step& step, Word variant) {
   LateStep late{step, 0, UidIn(step), variant};
-  const std::uint8_t incarnation = VariantOf(variant).incarnation;
+  const std::uint8_t last_restore = VariantOf(variant).last_restore;
   std::string key =
-      Describe(step) + "#" + std::to_string(late.uid) + "#" + std::to_string(incarnation);
+      Describe(step) + "#" + std::to_string(late.uid) + "#" + std::to_string(last_restore);
   // A phase is written only to the exact object that it was planned on.
   if (std::holds_alternative<SetEncryption>(step)) key += "#" + std::to_string(variant);
   // An update records the spec that it was planned for.

@@ -37,7 +37,7 @@ struct Variant {
   Desired desired;         // borrowed by each pass, which writes the status into it
   Formation recorded = 0;  // the cluster id in its annotation
   std::uint64_t past = 0;  // a bit for each replaced cluster
-  std::uint8_t incarnation = 0;
+  std::uint8_t last_restore = 0;
   bool restore_pending = false;
   api::Encryption phase = api::Encryption::kTls;
   bool speaks_tls = false;
@@ -90,7 +90,7 @@ class SymbolTable {
   Word PutInitialCluster(const std::string& text);
   const Addresses& AddressesIn(Word initial_cluster) const { return addresses_[initial_cluster]; }
 
-  Word Put(const api::EtcdCluster& cluster);
+  Word Put(api::EtcdCluster cluster);
   Variant& VariantOf(Word number) { return *variants_[number]; }
   const Variant& VariantOf(Word number) const { return *variants_[number]; }
   // Whether a pod of this revision accepts connections with TLS, or those without.
@@ -100,8 +100,8 @@ class SymbolTable {
               const std::function<void(api::EtcdCluster&)>& change);
   // For a pod of this variant with these pod parts; "": the variant's own.
   PodRecipe RecipeOf(Word variant, const std::string& parts);
-  const model::Incarnation& IncarnationOf(std::uint8_t number) const {
-    return incarnations_[number];
+  const model::LastRestore& LastRestoreOf(std::uint8_t number) const {
+    return last_restores_[number];
   }
 
   Word Put(const Step& step, Word variant);
@@ -118,7 +118,7 @@ class SymbolTable {
   };
 
   void SetName(Name name, const std::string& text);
-  std::uint8_t Put(const model::Incarnation& incarnation);
+  std::uint8_t Put(const model::LastRestore& last_restore);
   void NoteAccepted(Word revision, api::Encryption phase);
 
   std::vector<std::string> texts_{""};
@@ -132,7 +132,7 @@ class SymbolTable {
   std::vector<std::unique_ptr<Variant>> variants_{1};
   std::unordered_map<std::uint64_t, Word> edits_;
   std::unordered_map<std::uint32_t, PodRecipe> recipes_;
-  std::vector<model::Incarnation> incarnations_;
+  std::vector<model::LastRestore> last_restores_;
   std::vector<LateStep> steps_{1};
   std::unordered_map<std::string, Word> known_steps_;
 };

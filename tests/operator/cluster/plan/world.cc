@@ -166,7 +166,7 @@ bool World::UndoRestore() {
 }
 
 void World::Withdraw() {
-  cluster.meta.annotations.erase(std::string(api::kAnnotationRestore));
+  cluster.meta.annotations.erase("quorate.dev/restore");
 }
 
 void World::WipeStatus() {
