@@ -1147,6 +1147,10 @@ spec:
                           message: bootstrap.restore.path and storeRef require each other; set both or neither
                         - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
                           message: bootstrap.restore.time and revision are mutually exclusive; remove one
+                        - rule: >-
+                            !has(self.newest) || !self.newest ||
+                            (!has(self.time) && (!has(self.revision) || self.revision == 0))
+                          message: bootstrap.restore.newest excludes time and revision; remove one
                       properties:
                         backupRef:
                           title: LocalRef
@@ -1177,8 +1181,8 @@ spec:
                         path:
                           type: string
                           description: >-
-                            With storeRef, the path of the backup relative to the store's prefix. With time or revision,
-                            it can also be the directory that holds all backups of a cluster.
+                            With storeRef, the path of the backup relative to the store's prefix. With newest, time or
+                            revision, it can also be the directory that holds all backups of a cluster.
                           maxLength: 512
                           minLength: 1
                         time:  # cpp: type=PreciseTime
@@ -1197,6 +1201,16 @@ spec:
                             backup contains.
                           minimum: 0
                           default: 0
+                        newest:
+                          type: boolean
+                          description: >-
+                            Restores the newest state, including the archive. With the directory NAMESPACE/NAME as path,
+                            the restore fails if the store has newer data that it cannot read.
+                        timeline:
+                          type: string
+                          description: The timeline of revision, if several have it.
+                          maxLength: 63
+                          pattern: ^[a-z0-9-]+$
                     adopt:
                       type: boolean
                       description: >-
@@ -1716,6 +1730,75 @@ spec:
                       type: string
                       format: date-time
                       description: When the operation started.
+                choices:
+                  type: array
+                  description: The plans that wait for approval, the one that loses the least data first.
+                  maxItems: 16
+                  items:
+                    title: Choice
+                    type: object
+                    description: A plan that the user can approve.
+                    properties:
+                      id:
+                        type: string
+                        description: >-
+                          To approve the plan, set the annotation quorate.dev/approve to this value. It changes when the
+                          plan does.
+                        maxLength: 64
+                      action:
+                        title: ChoiceAction
+                        type: string
+                        description: >-
+                          Restore reads a backup store, Undo goes back to the volumes from before the last restore,
+                          Recover continues from one member, UndoRecovery goes back to the members that a recovery left
+                          behind, and Update applies a change of the spec.
+                        enum:
+                          - Restore
+                          - Undo
+                          - Recover
+                          - UndoRecovery
+                          - Update
+                      description:
+                        type: string
+                        description: What the plan changes.
+                        maxLength: 8192
+                      warning:
+                        type: string
+                        description: What to consider before approving it, such as newer data that cannot be read.
+                        maxLength: 4096
+                      member:
+                        type: string
+                        description: The member that a recovery continues from.
+                        maxLength: 253
+                      store:
+                        type: string
+                        description: The EtcdBackupStore that a restore reads.
+                        maxLength: 253
+                      path:
+                        type: string
+                        description: The base backup, relative to the store's prefix.
+                        maxLength: 1024
+                      timeline:
+                        type: string
+                        description: The timeline of the revision.
+                        maxLength: 63
+                      revision:
+                        type: integer
+                        format: int64
+                        description: The last revision that is kept; 0 if it is not known.
+                      time:  # cpp: type=PreciseTime
+                        type: string
+                        format: date-time
+                        description: The resulting state has every write up to this time.
+                      discardedRevisions:  # cpp: optional
+                        type: integer
+                        format: int64
+                        description: >-
+                          How many revisions the plan discards, of those that a member or a backup store still knows.
+                          Unset if they cannot be counted.
+                      undoable:
+                        type: boolean
+                        description: Whether the cluster can go back afterwards.
                 history:
                   type: object
                   description: >-
@@ -1789,6 +1872,7 @@ spec:
                         - StepRefused
                         - StepFailed
                         - HistoryUnreadable
+                        - RestoreFailed
                     next:
                       type: string
                       description: A description of the steps that follow.
@@ -2099,8 +2183,8 @@ spec:
                     expiredApproval:
                       type: string
                       description: >-
-                        The value of the annotation quorate.dev/update, if the spec has changed since it was set. That
-                        approval is no longer valid.
+                        The approvals in the annotations that are no longer valid, because the spec has changed since
+                        they were set.
                       maxLength: 64
                     pendingBackup:
                       type: string

@@ -50,6 +50,14 @@ std::string IdentityOf(const EtcdCluster& cluster) {
   return uids.empty() ? cluster.meta.uid : std::string(uids.front());
 }
 
+std::string UidsOf(const EtcdCluster& cluster) {
+  std::string uids;
+  for (const std::string_view uid : RecordedUids(cluster)) {
+    if (uid != cluster.meta.uid) uids.append(uid).append(",");
+  }
+  return uids + cluster.meta.uid;
+}
+
 bool HadUid(const EtcdCluster& cluster, std::string_view uid) {
   const auto uids = RecordedUids(cluster);
   return uid == cluster.meta.uid || std::ranges::find(uids, uid) != uids.end();

@@ -33,6 +33,9 @@ IdentityState IdentityStateOf(const EtcdCluster& cluster);
 
 // The value of kLabelClusterUid on the cluster's objects; meta.uid without a valid annotation.
 std::string IdentityOf(const EtcdCluster& cluster);
+// The current UID and all earlier ones, separated by commas.
+std::string UidsOf(const EtcdCluster& cluster);
+
 // Whether `uid` is the cluster's current UID or an earlier one.
 bool HadUid(const EtcdCluster& cluster, std::string_view uid);
 // Whether the cluster was just re-created, so that its other objects may not have been restored

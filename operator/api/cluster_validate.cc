@@ -112,6 +112,9 @@ void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap)
       "bootstrap.restore needs exactly one of backupRef and storeRef; remove one or add one");
   check.That(restore.store_ref.has_value() == !restore.path.empty(), "spec.bootstrap.restore",
              "bootstrap.restore.path and storeRef require each other; set both or neither");
+  check.That(!restore.newest.value_or(false) || (!restore.time && restore.revision == 0),
+             "spec.bootstrap.restore",
+             "bootstrap.restore.newest excludes time and revision; remove one");
   check.That(!restore.time || restore.revision == 0, "spec.bootstrap.restore",
              "bootstrap.restore.time and revision are mutually exclusive; remove one");
 }

@@ -7,11 +7,9 @@
 
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/generated/etcdrestores.h"
+#include "operator/api/names.h"
 
 namespace quorate::op::api {
-
-// The approval of an EtcdRestore or EtcdTask: the ID of its plan, or the name of the cluster.
-inline constexpr std::string_view kAnnotationApprove = "quorate.dev/approve";
 
 // On an EtcdRestore that the operator created because no member has data: the cluster's UID.
 inline constexpr std::string_view kAnnotationTotalLoss = "quorate.dev/total-loss";

@@ -63,17 +63,14 @@ inline constexpr std::string_view kAnnotationDefaultRepository = "quorate.dev/de
 inline constexpr std::string_view kAnnotationAsked = "quorate.dev/asked";
 inline constexpr std::string_view kAnnotationInitialCluster = "quorate.dev/initial-cluster";
 
-// On the EtcdCluster, from a person: the cluster's own UID. It may go on from the member that is
-// left, after its quorum was lost for good. Counts for one recovery.
+// On an EtcdCluster, EtcdRestore or EtcdTask, from the user: the ID of the approved plan.
+inline constexpr std::string_view kAnnotationApprove = "quorate.dev/approve";
+// Its older forms on an EtcdCluster (operator/cluster/plan/approval.h).
 inline constexpr std::string_view kAnnotationRecover = "quorate.dev/recover";
-// The same for one undo of such a recovery.
 inline constexpr std::string_view kAnnotationUndoRecovery = "quorate.dev/undo-recovery";
+inline constexpr std::string_view kAnnotationUpdate = "quorate.dev/update";
 // On a volume that is kept after a restore: the UID of the EtcdRestore.
 inline constexpr std::string_view kAnnotationKeptFor = "quorate.dev/kept-for";
-
-// On the EtcdCluster, from a person: the revision of the spec (status.plan.waitingFor names it)
-// that members may be brought to, with spec.update.policy Manual.
-inline constexpr std::string_view kAnnotationUpdate = "quorate.dev/update";
 
 // On the EtcdCluster, once TLS was switched on or off while it ran: how far that is (encryption.h).
 inline constexpr std::string_view kAnnotationEncryption = "quorate.dev/encryption";

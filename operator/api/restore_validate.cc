@@ -52,6 +52,8 @@ std::vector<Violation> Validate(const EtcdRestore& restore) {
                "source needs exactly one of backupRef and storeRef; remove one or add one");
     check.That(source.store_ref.has_value() == !source.path.empty(), "spec.source",
                "source.path and storeRef require each other; set both or neither");
+    check.That(!source.newest.value_or(false) || (!source.time && source.revision == 0),
+               "spec.source", "source.newest excludes time and revision; remove one");
     check.That(!source.time || source.revision == 0, "spec.source",
                "source.time and revision are mutually exclusive; remove one");
   }

@@ -74,8 +74,8 @@ struct Wiring::Parts {
   controllers::backup::BackupController backup;
   controllers::backup::ScheduleController schedule;
   controllers::backup::StoreController store;
-  controllers::restore::RestoreController restore;
   controllers::MemberAccess members;
+  controllers::restore::RestoreController restore;
   controllers::task::TaskController task;
   controllers::auth::AuthenticationController authentication;
   controllers::auth::RoleController role;
@@ -115,9 +115,9 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
       schedule(client, loops.caches(), clock, events),
       store(client, loops.caches(), clock, events, wiring.options.server_image_repository,
             UserIdsOf(wiring.options)),
-      restore(client, loops.caches(), clock, events, wiring.options.server_image_repository,
-              UserIdsOf(wiring.options)),
       members(loops.caches(), cert_store, wiring.connect, wiring.members_by_pod_ip),
+      restore(client, loops.caches(), clock, events, wiring.options.server_image_repository,
+              UserIdsOf(wiring.options), &members),
       task(client, loops.caches(), members, clock, events),
       authentication(client, members, clock, random, events),
       role(client, loops.caches(), members, clock, events),

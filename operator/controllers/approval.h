@@ -20,8 +20,8 @@ inline bool IsApproved(const api::ObjectMeta& object, const std::string& cluster
 // kind: as kubectl takes it, such as "etcdtask".
 inline std::string ApprovalCommand(const std::string& kind, const api::ObjectMeta& object,
                                    const std::string& cluster) {
-  return "kubectl -n " + object.namespace_name + " annotate --overwrite " + kind + " " +
-         object.name + " " + std::string(api::kAnnotationApprove) + "=" + cluster;
+  return "kubectl quorate -n " + object.namespace_name + " approve " + kind + "/" + object.name +
+         ", or annotate it with " + std::string(api::kAnnotationApprove) + "=" + cluster;
 }
 
 }  // namespace quorate::op::controllers

@@ -68,6 +68,7 @@ void Fields(V& v, model::StartedRestore& o) {
   v("key", o.key);
   v("uid", o.uid);
   v("time", o.time);
+  v("failure", o.failure);
 }
 
 template <typename V>

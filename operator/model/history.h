@@ -91,6 +91,7 @@ struct StartedRestore {
   std::string key;  // made from its name and spec, so a copy from Git has the same one
   std::string uid;
   api::Time time;
+  std::string failure{};  // why its order lapsed; empty if it did not
 
   bool operator==(const StartedRestore&) const = default;
 };

@@ -10,6 +10,7 @@
 // Thread: pure.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -23,6 +24,11 @@ namespace quorate::op::model {
 bool IsPast(const LastRestore& last_restore, const std::string& cluster_id);
 // Whether this EtcdRestore was carried out.
 bool IsDone(const LastRestore& last_restore, const std::string& restore);
+
+// How long a cluster must be without a quorum before a plan treats that as a loss.
+inline constexpr std::chrono::seconds kQuorumLossAfter{30};
+// How long a restore may keep failing before it ends.
+inline constexpr std::chrono::minutes kRestoreFailsAfter{15};
 
 // The least by which any restore raises the revision, as etcd's documentation advises.
 inline constexpr std::int64_t kRevisionBumpMin = 1'000'000'000;

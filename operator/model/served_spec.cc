@@ -1,5 +1,6 @@
 #include "operator/model/served_spec.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <nlohmann/json.hpp>
@@ -58,6 +59,35 @@ bool ReadPodParts(const std::string& text, api::ClusterSpec& spec) {
   spec.scheduling.rebalance = rebalance;
   spec.pod = std::move(before.pod);
   return true;
+}
+
+api::EtcdCluster WithoutUnapprovedUpdate(api::EtcdCluster cluster) {
+  const api::UpdateStatus& update = cluster.status.update;
+  if (!update.awaited_approval.empty()) ReadPodParts(update.served_spec, cluster.spec);
+  return cluster;
+}
+
+std::string DescribeChanges(const std::string& before, const std::string& after) {
+  constexpr std::size_t kValueBytesMax = 80;
+  constexpr std::size_t kChangesBytesMax = 1000;
+  const Json old_parts = ParseJson(before);
+  const Json new_parts = ParseJson(after);
+  if (!old_parts.is_object() || !new_parts.is_object()) return "";
+  const auto show = [](const char* lead, const Json& value) {
+    const std::string text = DumpJson(value);
+    return text.size() <= kValueBytesMax ? lead + text : "";
+  };
+  std::string text;
+  for (const Json& change : Json::diff(old_parts, new_parts)) {
+    if (text.size() > kChangesBytesMax) return text + ", and more";
+    std::string path = change["path"];
+    const std::string from =
+        change["op"] == "add" ? "" : show(" from ", old_parts[Json::json_pointer(path)]);
+    std::ranges::replace(path, '/', '.');
+    text.append(text.empty() ? "" : ", ").append(path, 1, kChangesBytesMax).append(from);
+    text += change.contains("value") ? show(" to ", change["value"]) : " to unset";
+  }
+  return text;
 }
 
 }  // namespace quorate::op::model

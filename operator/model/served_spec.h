@@ -21,4 +21,10 @@ std::string WritePodParts(const api::ClusterSpec& spec);
 // if the text cannot be parsed.
 bool ReadPodParts(const std::string& text, api::ClusterSpec& spec);
 
+// The cluster with its served spec, if an update is waiting for approval.
+api::EtcdCluster WithoutUnapprovedUpdate(api::EtcdCluster cluster);
+
+// The fields that differ between two such texts: `version from "0.3.0" to "0.4.0", ...`.
+std::string DescribeChanges(const std::string& before, const std::string& after);
+
 }  // namespace quorate::op::model

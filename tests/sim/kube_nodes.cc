@@ -203,10 +203,26 @@ int KubeNodes::Neighbours(const Json& pod, const std::string& node) const {
   }));
 }
 
+bool KubeNodes::HasRestored(const Json& pod) {
+  if (!run_restore || op::kube::Text(pod, "/spec/initContainers/0/name") != "restore") return true;
+  const Json* before = op::kube::Find(pod, "/status/initContainerStatuses/0");
+  if (before != nullptr && op::kube::Number(*before, "/state/terminated/exitCode") == 0)
+    return true;
+  const EtcdServers::Exit exit = run_restore(pod);
+  const Json status = {
+      {"name", "restore"},
+      {"restartCount", before == nullptr ? 0 : op::kube::Number(*before, "/restartCount") + 1},
+      {"state", {{"terminated", {{"exitCode", exit.code}, {"message", exit.message}}}}}};
+  api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
+    object["status"]["initContainerStatuses"] = Json::array({status});
+  });
+  return exit.code == 0;
+}
+
 void KubeNodes::StartMember(const Json& pod) {
   const Json claim =
       api_.Peek(resources::kPersistentVolumeClaims, {op::kube::Namespace(pod), ClaimOf(pod)});
-  if (op::kube::Text(claim, "/status/phase") != "Bound") return;
+  if (op::kube::Text(claim, "/status/phase") != "Bound" || !HasRestored(pod)) return;
   const auto exit = etcd_.Start(pod, VolumeKeyOf(claim));
   const std::string now = op::kube::FormatTime(clock_.WallNow());
   api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {

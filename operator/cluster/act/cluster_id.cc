@@ -180,10 +180,23 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
   return WriteRecord(context, context.desired.cluster, changes);
 }
 
-Status Do(const Context& context, const plan::EndRecovery&) {
-  return context.Merge(
-      kube::resources::kEtcdClusters, context.desired.name(),
-      {{"metadata", {{"annotations", {{std::string(api::kAnnotationRecover), nullptr}}}}}});
+Status Do(const Context& context, const plan::AbortRestore& step) {
+  const api::EtcdCluster& cluster = context.desired.cluster;
+  model::History history = context.desired.history;
+  if (!history.order) return RecordFailure(context, cluster, step.reason, step.message);
+  for (model::StartedRestore& started : history.started) {
+    if (started.uid == history.order->restore) started.failure = step.message;
+  }
+  history.order.reset();
+  return WriteRecord(context, cluster, model::WriteHistory(history));
+}
+
+Status Do(const Context& context, const plan::BindApproval& step) {
+  return WriteRecord(context, context.desired.cluster, {{step.annotation, step.id}});
+}
+
+Status Do(const Context& context, const plan::EndRecovery& step) {
+  return WriteRecord(context, context.desired.cluster, {{step.annotation, std::nullopt}});
 }
 
 }  // namespace quorate::op::act

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/bytes.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
@@ -17,6 +18,7 @@
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
+#include "operator/model/restore_target.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::act {
@@ -102,9 +104,9 @@ Json ServerContainer(const plan::Desired& desired, const plan::CreatePod& step) 
 // Clients may know revisions that are newer than the backup. The new cluster begins beyond them,
 // and its history before counts as compacted. So a client that goes on from an old revision is told
 // to read everything again, instead of waiting for a revision that means something else now.
-Json RestoreContainer(const Context& context, const plan::CreatePod& step,
-                      const api::EtcdBackupStore& store, Json& pod_spec) {
-  const plan::Desired& desired = context.desired;
+Json RestoreContainer(const Context& context, const plan::Desired& desired,
+                      const plan::CreatePod& step, const api::EtcdBackupStore& store,
+                      Json& pod_spec) {
   std::vector<std::string> args = {
       backup_contract::kBackupCommand,
       backup_contract::kRestoreCommand,
@@ -119,27 +121,27 @@ Json RestoreContainer(const Context& context, const plan::CreatePod& step,
            model::PeerUrl(desired.cluster, step.slot)),
       Flag(backup_contract::kInitialClusterTokenFlag, TokenOf(desired)),
       Flag(backup_contract::kTerminationLogFlag, "/dev/termination-log")};
-  const plan::RestoreSource& source = context.observed.restore;
-  if (source.time) {
-    args.push_back(Flag(backup_contract::kTimeFlag, api::FormatPreciseTime(*source.time)));
-  }
-  if (source.revision != 0) args.push_back(Flag(backup_contract::kRevisionFlag, source.revision));
+  const api::RestoreSpec& source = context.observed.restore.spec;
+  for (const std::string& word : model::RestoreTargetArguments(source)) args.push_back(word);
   for (const std::string& word : StoreArguments(store.spec)) args.push_back(word);
-  Json container = {{"name", "restore"},
-                    {"image", desired.tools_image},
-                    {"imagePullPolicy", std::string(api::Word(desired.spec().image.pull_policy))},
-                    {"command", Json::array({kCtl})},
-                    {"args", std::move(args)},
-                    {"env", Json::array()},
-                    {"resources", Resources(desired.spec())},
-                    {"securityContext", RestrictedContainer()},
-                    {"terminationMessagePolicy", "FallbackToLogsOnError"},
-                    {"volumeMounts", DataMounts()}};
+  Json container = {
+      {"name", "restore"},
+      {"image", model::RestoreImageOf(desired.spec(), source, desired.installed_repository)},
+      {"imagePullPolicy", std::string(api::Word(desired.spec().image.pull_policy))},
+      {"command", Json::array({kCtl})},
+      {"args", std::move(args)},
+      {"env", Json::array()},
+      {"resources", Resources(desired.spec())},
+      {"securityContext", RestrictedContainer()},
+      {"terminationMessagePolicy", "FallbackToLogsOnError"},
+      {"volumeMounts", DataMounts()}};
   if (desired.history.last_restore.restore
           .empty()) {  // an EtcdRestore has looked for newer data itself
     container["env"].push_back({{"name", backup_contract::kTargetClusterVariable},
                                 {"value", desired.ns() + "/" + desired.name()}});
   }
+  container["env"].push_back(
+      {{"name", backup_contract::kStartAboveStoreVariable}, {"value", "true"}});
   AddStoreAccess(store.spec, pod_spec, container);
   return container;
 }
@@ -289,7 +291,7 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
   pod["spec"] = PodSpec(desired, step, PredecessorOf(context.observed, step.slot));
   if (store) {
     annotations[std::string(api::kAnnotationStoreDigest)] = context.observed.restore.store_digest;
-    Json restore = RestoreContainer(context, step, *store, pod["spec"]);
+    Json restore = RestoreContainer(context, desired, step, *store, pod["spec"]);
     if (second) {
       const auto patience =
           std::chrono::floor<std::chrono::seconds>(context.desired.spec().repair.grace_period);

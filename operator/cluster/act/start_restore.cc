@@ -1,4 +1,5 @@
 #include "operator/api/etcd_restore.h"
+#include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/steps.h"
 #include "operator/kube/resource.h"
@@ -11,12 +12,13 @@ Status Do(const Context& context, const plan::StartRestore& step) {
   kube::Json restore = context.MakeLabelled(kube::resources::kEtcdRestores, step.restore);
   restore["metadata"]["annotations"] = {
       {std::string(api::kAnnotationApprove), context.desired.name()}};
-  restore["spec"] = {{"clusterRef", {{"name", context.desired.name()}}},
-                     {"source", {{"backupRef", {{"name", step.backup}}}}},
-                     {"safetyBackup", {{"policy", "Skip"}}}};
-  if (step.until) restore["spec"]["source"]["time"] = api::FormatPreciseTime(*step.until);
-  if (step.until_revision != 0) restore["spec"]["source"]["revision"] = step.until_revision;
-  if (step.total_loss) {
+  api::EtcdRestore wanted;
+  wanted.spec.cluster_ref.name = context.desired.name();
+  wanted.spec.source = step.source;
+  wanted.spec.undo = !step.source;
+  wanted.spec.safety_backup.policy = api::SafetyBackup::kSkip;
+  restore["spec"] = api::ToJson(wanted)["spec"];
+  if (step.skips_test) {
     restore["metadata"]["annotations"][std::string(api::kAnnotationTotalLoss)] =
         context.desired.uid();
   }

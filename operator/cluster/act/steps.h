@@ -32,6 +32,8 @@ Status Do(const Context& context, const plan::LatchClusterId& step);
 Status Do(const Context& context, const plan::SetEncryption& step);
 Status Do(const Context& context, const plan::BeginAnew& step);
 Status Do(const Context& context, const plan::EndRecovery& step);
+Status Do(const Context& context, const plan::BindApproval& step);
+Status Do(const Context& context, const plan::AbortRestore& step);
 Status Do(const Context& context, const plan::RecordFormerMembers& step);
 // slot.cc
 Status Do(const Context& context, const plan::CreateSlot& step);

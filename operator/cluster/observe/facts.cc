@@ -134,13 +134,21 @@ std::string InitProblem(const Json& pod) {
   return "";
 }
 
-// The report of the init container that restored a backup; an empty object if there is none.
-Json RestoreReportOf(const Json& pod) {
+// The status of the init container that restores a backup; an empty object if there is none.
+Json RestoreStatusOf(const Json& pod) {
   const Json* statuses = kube::Find(pod, "/status/initContainerStatuses");
   if (statuses == nullptr || !statuses->is_array()) return Json::object();
   for (const Json& status : *statuses) {
-    if (kube::Text(status, "/name") != "restore") continue;
-    Json report = ParseJson(kube::Text(status, "/state/terminated/message"));
+    if (kube::Text(status, "/name") == "restore") return status;
+  }
+  return Json::object();
+}
+
+// Its last report; an empty object if there is none.
+Json RestoreReportOf(const Json& pod) {
+  const Json status = RestoreStatusOf(pod);
+  for (const char* place : {"/state/terminated/message", "/lastState/terminated/message"}) {
+    Json report = ParseJson(kube::Text(status, place));
     if (report.is_object()) return report;
   }
   return Json::object();
@@ -227,6 +235,12 @@ plan::PodFacts PodFactsOf(const Json& pod) {
     facts.restored_copy = kube::Text(report, backup_contract::Pointer(backup_contract::kCopyField));
     facts.restored_backup = RestorePointIn(report);
     facts.restore.fork = ForkIn(report);
+    facts.restore.restarts =
+        static_cast<std::int32_t>(kube::Number(RestoreStatusOf(pod), "/restartCount"));
+    if (report.contains(backup_contract::kReasonField)) {
+      facts.restore.failure_reason =
+          kube::Text(report, backup_contract::Pointer(backup_contract::kReasonField));
+    }
   }
   ReadServer(pod, facts);
   if (const Json* ready = ConditionOf(pod, "Ready")) {

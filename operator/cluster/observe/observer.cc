@@ -17,7 +17,6 @@
 #include "operator/cluster/observe/identity.h"
 #include "operator/cluster/observe/member_nodes.h"
 #include "operator/cluster/observe/planned_backup.h"
-#include "operator/cluster/observe/restore_candidates.h"
 #include "operator/cluster/observe/restore_source.h"
 #include "operator/cluster/observe/server_facts.h"
 #include "operator/cluster/observe/volume_node.h"
@@ -167,7 +166,10 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
     plan::VolumeFacts volume = VolumeFactsOf(*object);
     plan::Slot* slot = SlotOf(observed, volume.member);
     if (slot == nullptr || volume.name != api::VolumeName(volume.member)) {
-      const bool may_return = volume.bound && desired.history.former.Has(volume.uid);
+      const bool may_return =
+          volume.bound &&
+          (desired.history.former.Has(volume.uid) ||
+           (!volume.kept_for.empty() && !desired.history.last_restore.failure.empty()));
       if (may_return) TRY(ReadVolumeNodes(reader, *object, volume));
       observed.stray_volumes.push_back(std::move(volume));
       continue;
@@ -309,7 +311,6 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   FindFormerClients(desired, cert_store_, RunningMembers(observed), now, observed.former_clients);
   ObserveForeignMembers(desired, connect_, cert_store_, options_.patience, observed);
   observed.network_policy = TRY(policies_.Observe(desired, observed, reader));
-  observed.restore_candidates = TRY(FindRestoreCandidates(desired, observed, reader));
   return observed;
 }
 

@@ -10,6 +10,7 @@
 #include "operator/api/validate.h"
 #include "operator/kube/api_error.h"
 #include "operator/kube/resource.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::observe {
 namespace {
@@ -91,13 +92,13 @@ Result<plan::RestoreSource> FindRestoreSource(const api::RestoreSpec& named, con
     source.store_name = named.store_ref->name;
     source.path = named.path;
   }
-  source.time = named.time;
-  source.revision = named.revision;
+  source.spec = named;
   if (!source.problem.empty()) return source;
   TRY(ChooseStore(ns, reader, source));
   if (const auto store = reader.Get(resources::kEtcdBackupStores, {ns, source.store_name});
       store.ok()) {
-    source.store_digest = api::ShortHash(DumpJson(store->value("spec", kube::Json())));
+    source.store_digest = api::ShortHash(DumpJson(kube::Json::array(
+        {store->value("spec", kube::Json()), source.path, model::RestoreTargetArguments(named)})));
   }
   return source;
 }

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "operator/api/cluster_defaults.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/plan/space.h"
@@ -40,10 +41,11 @@ bool IsRollback(const View& view, const MemberView& member) {
 std::optional<Hold> CheckApproval(const View& view, Disruption disruption) {
   const bool of_volumes =
       disruption == Disruption::kVolumeChange || disruption == Disruption::kFileSystemGrowth;
-  if (IsUpdateApproved(view, of_volumes ? UpdateScope::kVolumes : UpdateScope::kPods)) {
+  if (IsUpdateApproved(view.desired(), of_volumes ? UpdateScope::kVolumes : UpdateScope::kPods)) {
     return std::nullopt;
   }
-  return Hold{WaitReason::kUpdateApproval, "approval: " + UpdateApprovalCommand(view), {}};
+  return Hold{
+      WaitReason::kUpdateApproval, "approval: " + ApprovalHint(view, UpdateApprovalId(view)), {}};
 }
 
 std::optional<Hold> CheckWindows(const View& view) {

@@ -6,6 +6,7 @@
 
 #include "operator/cluster/plan/gate.h"
 #include "operator/cluster/plan/server_kind.h"
+#include "operator/cluster/plan/update_approval.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -79,7 +80,13 @@ bool IsGraceOver(const View& view, const MemberView& member) {
 
 }  // namespace
 
+bool RestoresWithServedSpec(const Desired& desired) {
+  return desired.history.last_restore.source && HasUnapprovedUpdate(desired);
+}
+
 std::string PodPartsFor(const Desired& desired, const Observed& observed, const CreatePod& step) {
+  if (step.start == Start::kRestore && RestoresWithServedSpec(desired))
+    return desired.cluster.status.update.served_spec;
   const bool forms = step.start == Start::kNew || step.start == Start::kRestore;
   const Slot* slot = SlotNamed(observed, step.slot);
   if (forms || step.source == PodSource::kCurrent || slot == nullptr) return "";
@@ -99,7 +106,7 @@ Desired DesiredForPod(const Desired& desired, const Observed& observed, const Cr
 }
 
 bool MayRepairByUpdate(const View& view, const MemberView& member) {
-  if (!view.formed()) return true;
+  if (!view.formed()) return !RestoresWithServedSpec(view.desired());
   const PodFacts& pod = *member.pod();
   // Its volume may hold data that the other server cannot read, and is not annotated yet.
   if (member.listed && !HoldsMemberData(*member.slot) && pod.server != view.spec().server) {

@@ -20,6 +20,9 @@ namespace quorate::op::plan {
 
 inline constexpr std::string_view kAnnotationPodSpec = "quorate.dev/pod-spec";
 
+// Whether an in-place restore must not apply the current spec, because that is not approved.
+bool RestoresWithServedSpec(const Desired& desired);
+
 // Returns "" if the pod is created from the current spec.
 std::string PodPartsFor(const Desired& desired, const Observed& observed, const CreatePod& step);
 // The same as a Desired, with the server that can read the member's data (server_kind.h).

@@ -19,7 +19,6 @@
 #include "operator/api/etcd_member.h"
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
-#include "operator/cluster/plan/restore_candidate_facts.h"
 #include "operator/cluster/plan/restore_facts.h"
 #include "operator/model/restore_record.h"
 
@@ -158,10 +157,9 @@ struct Slot {
 struct RestoreSource {
   std::string problem;  // sentence; "": it can be used
   std::string store_name;
-  std::string store_digest;              // of that store's spec
-  std::string path;                      // folder below the store's prefix
-  std::optional<api::PreciseTime> time;  // restore to this time
-  std::int64_t revision = 0;             // or to this revision; 0: all that the backup has
+  std::string store_digest;  // of that store's spec, the path and the target
+  std::string path;          // folder below the store's prefix
+  api::RestoreSpec spec{};   // for its target: a time, a revision or the newest state
   std::int64_t revision_bump = model::kRevisionBumpMin;  // added to the restored revision
   // An EtcdBackupStore that has a copy of the backup, for when store_name does not have it; "":
   // none.
@@ -280,7 +278,7 @@ struct Observed {
   std::optional<UnneededBackup> unneeded_backup;
   // Read only while the cluster is to end or to sleep and spec.deletion.backupStoreRef is set.
   PlannedBackup last_backup;
-  RestoreCandidateFacts restore_candidates;
+  LossFacts loss;
   WindowFacts window;
   FleetFacts fleet;
   std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members

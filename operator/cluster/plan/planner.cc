@@ -36,7 +36,8 @@ Verdict PrerequisiteRules(const View& view) {
 // A membership change that has begun ends before another begins. A recovery or restore goes before
 // the repairs, which would restart the members that it stops.
 Verdict FormationRules(const View& view) {
-  return AskInOrder(view, {FinishInFlight, Recover, TotalLoss, MigrateIn, Bootstrap});
+  return AskInOrder(view,
+                    {FinishInFlight, Recover, FailedRestore, TotalLoss, MigrateIn, Bootstrap});
 }
 
 // From the cheapest repair to the costliest: another server or a larger volume may cure a member

@@ -1,4 +1,4 @@
-// RestoreReport: what is known about a restore. Part of Observed.
+// RestoreReport, LossFacts: how a restore went, and what could be restored. Part of Observed.
 //
 // Thread: values.
 #pragma once
@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "backup/contract/resolution.h"
+#include "operator/api/etcd_restore.h"
 #include "operator/model/history.h"
 
 namespace quorate::op::plan {
@@ -15,8 +17,28 @@ namespace quorate::op::plan {
 // The report of the init container that restores the first member.
 struct RestoreReport {
   model::Timeline fork{};  // its source and revisions; older images leave them empty
+  std::int32_t restarts = 0;
+  std::optional<std::string> failure_reason{};  // of its last attempt
 
   bool operator==(const RestoreReport&) const = default;
+};
+
+// What the resolver says about one of the cluster's backup stores.
+struct StoreAnswer {
+  std::string store;
+  // A store that cannot be read has an obstacle and no points. nullopt: it is being asked.
+  std::optional<backup_contract::Resolution> resolution{};
+
+  bool operator==(const StoreAnswer&) const = default;
+};
+
+// Read only while the cluster cannot come back by itself (LossOf in choices.h).
+struct LossFacts {
+  std::vector<StoreAnswer> stores;
+  std::vector<api::EtcdRestore> restores;  // those of this cluster
+  std::vector<std::string> backups;        // the names of its completed EtcdBackups
+
+  bool operator==(const LossFacts&) const = default;
 };
 
 }  // namespace quorate::op::plan

@@ -89,6 +89,7 @@ bool HasFailed(const View& view, const PodFacts& pod) {
 
 bool AwaitsApproval(const View& view) {
   if (view.spec().update.policy == api::Automation::kAuto) return false;
+  if (!view.list_known() && HasUnapprovedUpdate(view.desired())) return true;
   return std::ranges::any_of(PausedDisruptions(view), [](const auto& paused) {
     return paused.hold.wait_reason == api::WaitReason::kUpdateApproval;
   });

@@ -61,13 +61,18 @@ struct CancelBackup {
 // Creates an approved EtcdRestore for a cluster that has lost its data or its quorum for good.
 struct StartRestore {
   static constexpr std::string_view kName = "StartRestore";
-  std::string restore;  // its name
-  std::string backup;   // the EtcdBackup to restore
-  // How far the archive is replayed after the backup: at most one of these.
-  std::optional<api::PreciseTime> until{};
-  std::int64_t until_revision = 0;
-  bool total_loss = false;  // no member has data, so there is nothing that a test restore protects
+  std::string restore;                     // its name
+  std::optional<api::RestoreSpec> source;  // nullopt: an undo
+  bool skips_test = false;                 // no member has data that a test restore would protect
 };
+
+// Ends a restore that cannot finish. If the members have not been replaced yet, its order lapses.
+struct AbortRestore {
+  static constexpr std::string_view kName = "AbortRestore";
+  std::string reason;  // CamelCase
+  std::string message;
+};
+
 // Makes the certificates that are missing or due, and the Secret for applications.
 struct EnsureCertificates {
   static constexpr std::string_view kName = "EnsureCertificates";
@@ -107,9 +112,17 @@ struct BeginAnew {
   std::string restore;  // UID of the EtcdRestore
 };
 
-// Takes a person's consent to a recovery back: it counted for one.
+// Replaces the value of an approval in an older form with the ID of the plan that it has met.
+struct BindApproval {
+  static constexpr std::string_view kName = "BindApproval";
+  std::string annotation;
+  std::string id;
+};
+
+// Removes an approval whose plan is done or no longer offered.
 struct EndRecovery {
   static constexpr std::string_view kName = "EndRecovery";
+  std::string annotation;
 };
 
 // Records a future member, before its volume, pod and membership exist.
@@ -266,6 +279,7 @@ using Step =
                  CreateVolume, GrowVolume, BindVolume, RetainVolume, AdoptVolume, DeleteVolume,
                  CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
                  CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
-                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects>;
+                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AbortRestore,
+                 BindApproval>;
 
 }  // namespace quorate::op::plan

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "operator/api/names.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/model/encryption.h"
 
 namespace quorate::op::plan {
@@ -87,31 +88,42 @@ std::string UndoBlocker(const View& view) {
          ", because its PVC is being deleted and its data would be lost with its pod";
 }
 
-std::string DescribeUndo(const View& view) {
+std::optional<api::Choice> UndoRecoveryChoice(const View& view) {
   const model::FormerMembers& former = view.desired().history.former;
   const bool may_ask = view.formed() && former.voters > 0 &&
                        (former.returning.empty() || !view.HasQuorum()) &&
-                       !view.desired().history.order && !IsUndoApproved(view);
-  if (!may_ask || !UndoBlocker(view).empty()) return "";
-  const std::string since = former.since ? " at " + api::FormatTime(*former.since) : "";
-  return "a quorum recovery or its undo set members aside" + since + ", and the volumes of " +
-         FindFormerQuorum(view).names + " form a quorum of the " + std::to_string(former.voters) +
-         " voters at that time. The cluster can revert to them. Clients then lose everything "
-         "written" +
-         (former.since ? " since " + api::FormatTime(*former.since) : " since then") +
-         "; the volumes of the current members are retained. To approve: " + UndoCommand(view);
+                       !view.desired().history.order;
+  if (!may_ask || !UndoBlocker(view).empty()) return std::nullopt;
+  const std::string since = former.since ? api::FormatTime(*former.since) : "then";
+  api::Choice choice{.action = api::ChoiceAction::kUndoRecovery,
+                     .member = FindFormerQuorum(view).names,
+                     .time = former.since,
+                     .undoable = true};
+  choice.description =
+      "Revert to the members that a quorum recovery or its undo set aside: the volumes of " +
+      choice.member + " form a quorum of the " + std::to_string(former.voters) +
+      " voters at that time.";
+  choice.warning = "Clients lose everything written since " + since +
+                   "; the volumes of the current members are retained.";
+  choice.id = PlanIdOf(view, choice);
+  choice.member.clear();  // the ID covers all of them
+  return choice;
 }
 
-std::string UndoCommand(const View& view) {
-  return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(api::kAnnotationUndoRecovery) + "=" +
-         view.desired().uid();
+bool CanServeAgain(const VolumeFacts& volume, const std::string& cluster_id) {
+  return volume.retained && !volume.kept_for.empty() && volume.cluster_id == cluster_id &&
+         !volume.terminating && !volume.lost;
 }
 
-bool IsUndoApproved(const View& view) {
-  const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto found = annotations.find(std::string(api::kAnnotationUndoRecovery));
-  return found != annotations.end() && found->second == view.desired().uid();
+std::int64_t CountUndoVolumes(const View& view) {
+  const std::vector<std::string>& past = view.desired().history.last_restore.past;
+  return std::ranges::count_if(view.observed().stray_volumes, [&](const VolumeFacts& volume) {
+    return !past.empty() && CanServeAgain(volume, past.back()) && !volume.node_gone;
+  });
+}
+
+std::optional<std::string> ObstacleToUndoRestore(const View& view) {
+  return model::ObstacleToUndo(view.desired().history.last_restore, CountUndoVolumes(view));
 }
 
 }  // namespace quorate::op::plan

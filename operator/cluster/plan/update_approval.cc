@@ -6,7 +6,10 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/update.h"
+#include "operator/model/served_spec.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -18,37 +21,39 @@ std::string DigestId(const std::string& text) {
 }
 
 // A rollback by the operator is not an edit, so the ID remains that of the spec the user requested.
-std::string FirstId(const View& view, UpdateScope scope) {
-  const Desired& desired = view.desired();
+std::string FirstId(const Desired& desired, UpdateScope scope) {
   const std::string& revision = desired.given_up.empty() ? desired.revision : desired.given_up;
   if (scope == UpdateScope::kPods) return revision;
-  const api::StorageSpec& storage = view.spec().storage;
+  const api::StorageSpec& storage = desired.spec().storage;
   return DigestId(revision + " " + storage.storage_class_name.value_or("*") + " " +
                   api::CanonicalText(storage.size));
 }
 
-bool NamesUpdate(const View& view, const std::string& value, UpdateScope scope) {
-  const std::string id = FirstId(view, scope);
-  if (value == id || value == DigestId(id)) return true;
-  return scope == UpdateScope::kPods && NamesUpdate(view, value, UpdateScope::kVolumes);
+bool IsExpired(const Desired& desired, const std::string& id) {
+  return desired.cluster.status.update.expired_approval.find(id) != std::string::npos;
 }
 
-std::string AnnotatedId(const View& view) {
-  const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto found = annotations.find(std::string(api::kAnnotationUpdate));
-  return found == annotations.end() ? "" : found->second;
-}
-
-const std::string& ExpiredId(const View& view) {
-  return view.desired().cluster.status.update.expired_approval;
+// Each of the two annotations can hold an expired ID, so an update has three.
+bool ApprovesUpdate(const Desired& desired, const std::string& value, UpdateScope scope) {
+  const std::string id = FirstId(desired, scope);
+  if (value == id || value == DigestId(id) || value == DigestId(DigestId(id)))
+    return !IsExpired(desired, value);
+  return scope == UpdateScope::kPods && ApprovesUpdate(desired, value, UpdateScope::kVolumes);
 }
 
 }  // namespace
 
-bool IsUpdateApproved(const View& view, UpdateScope scope) {
-  if (view.spec().update.policy == api::Automation::kAuto) return true;
-  const std::string value = AnnotatedId(view);
-  return !value.empty() && value != ExpiredId(view) && NamesUpdate(view, value, scope);
+bool IsUpdateApproved(const Desired& desired, UpdateScope scope) {
+  return desired.spec().update.policy == api::Automation::kAuto ||
+         std::ranges::any_of(UpdateApprovals(desired), [&](const std::string& value) {
+           return ApprovesUpdate(desired, value, scope);
+         });
+}
+
+bool HasUnapprovedUpdate(const Desired& desired) {
+  const std::string& served = desired.cluster.status.update.served;
+  return !served.empty() && served != desired.revision &&
+         !IsUpdateApproved(desired, UpdateScope::kPods);
 }
 
 std::string UpdateApprovalId(const View& view) {
@@ -56,21 +61,37 @@ std::string UpdateApprovalId(const View& view) {
     return NeededVolumeChange(view, member) == VolumeChange::kNewVolume ||
            NeedsNewPod(view, member);
   });
-  const std::string id = FirstId(view, volumes ? UpdateScope::kVolumes : UpdateScope::kPods);
-  return id == ExpiredId(view) ? DigestId(id) : id;
+  std::string id = FirstId(view.desired(), volumes ? UpdateScope::kVolumes : UpdateScope::kPods);
+  while (IsExpired(view.desired(), id)) id = DigestId(id);
+  return id;
 }
 
-std::string UpdateApprovalCommand(const View& view) {
-  return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(api::kAnnotationUpdate) + "=" +
-         UpdateApprovalId(view);
+std::optional<api::Choice> UpdateChoice(const View& view) {
+  if (view.spec().update.policy == api::Automation::kAuto) return std::nullopt;
+  std::string text;
+  for (const PausedDisruption& paused : PausedDisruptions(view)) {
+    if (paused.hold.wait_reason == api::WaitReason::kUpdateApproval) text += paused.what + ". ";
+  }
+  // Without running members the gate holds nothing, but a restore would use the served spec.
+  if (text.empty() && (view.list_known() || !HasUnapprovedUpdate(view.desired())))
+    return std::nullopt;
+  const std::string changes = model::DescribeChanges(
+      view.desired().cluster.status.update.served_spec, model::WritePodParts(view.spec()));
+  text += changes.empty() ? "The members get the current spec." : "It changes " + changes + ".";
+  return api::Choice{.id = UpdateApprovalId(view),
+                     .action = api::ChoiceAction::kUpdate,
+                     .description = text,
+                     .discarded_revisions = 0};
 }
 
 std::string NextExpiredApproval(const View& view) {
-  const std::string value = AnnotatedId(view);
-  if (value.empty() || value.size() > kUpdateIdDigits) return "";  // it cannot be an update ID
-  const bool valid = value != ExpiredId(view) && NamesUpdate(view, value, UpdateScope::kPods);
-  return valid ? "" : value;
+  std::string expired;
+  for (const std::string& value : UpdateApprovals(view.desired())) {
+    if (value.size() > kUpdateIdDigits || ApprovesUpdate(view.desired(), value, UpdateScope::kPods))
+      continue;
+    expired += (expired.empty() ? "" : ",") + value;
+  }
+  return expired;
 }
 
 }  // namespace quorate::op::plan

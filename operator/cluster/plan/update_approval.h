@@ -1,6 +1,6 @@
 // IsUpdateApproved: the approval that spec.update.policy Manual asks for.
 //
-// The annotation quorate.dev/update names one change by its ID. The ID of a rolling update is the
+// An approval (approval.h) names one change by its ID. The ID of a rolling update is the
 // pod revision. The ID of a volume change also covers the storage class and size, and approves the
 // rolling update too.
 //
@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "operator/cluster/plan/view.h"
@@ -22,13 +23,15 @@ namespace quorate::op::plan {
 enum class UpdateScope : std::uint8_t { kPods, kVolumes };
 
 // Always true with policy Auto.
-bool IsUpdateApproved(const View& view, UpdateScope scope);
+bool IsUpdateApproved(const Desired& desired, UpdateScope scope);
+// Whether the pods would change with the current spec, and that is not approved.
+bool HasUnapprovedUpdate(const Desired& desired);
 
 // The value of the annotation that approves everything that is pending.
 std::string UpdateApprovalId(const View& view);
 
-// The kubectl command that sets it.
-std::string UpdateApprovalCommand(const View& view);
+// The update that waits for approval; nullopt: there is none.
+std::optional<api::Choice> UpdateChoice(const View& view);
 
 // status.update.expiredApproval after a pass.
 std::string NextExpiredApproval(const View& view);

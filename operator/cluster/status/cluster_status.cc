@@ -9,6 +9,7 @@
 #include "operator/api/names.h"
 #include "operator/api/release.h"
 #include "operator/cluster/plan/auto_grow.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/full_store.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/rollback.h"
@@ -308,6 +309,8 @@ void ShowAsPlanned(const plan::Plan& plan, const PlannedDowntime& downtime, api:
 std::string PhaseWord(const View& view, const plan::Plan& plan, const Findings& found) {
   if (plan.Is<plan::Stopped>()) return view.spec().paused ? "Paused" : "Stopped";
   if (plan.IsRefused()) return "Refused";
+  if (!view.desired().history.last_restore.failure.empty() && plan.NeedsUser())
+    return "RestoreFailed";
   if (found.unreachable) return "Unreachable";
   if (found.planned) return std::string(PhaseOf(found.operation->status.type));
   if (std::string phase = PhaseOfStep(view, plan); !phase.empty()) return phase;
@@ -453,6 +456,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   if (view.formed()) status.encryption = EncryptionStatusOf(view);
   status.certificates = observed.certificates.dates;
   status.backup = backups.last;
+  status.choices = plan::ListChoices(view, plan);
   status.history = cluster.status.history;
   status.volume_size = VolumeSizeOf(view);
   status.fleet = observed.fleet.part;

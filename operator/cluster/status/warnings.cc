@@ -8,6 +8,7 @@
 #include "operator/api/extra_args.h"
 #include "operator/api/names.h"
 #include "operator/api/pod_overrides.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/auto_grow.h"
 #include "operator/cluster/plan/drain.h"
 #include "operator/cluster/plan/last_members.h"
@@ -261,9 +262,10 @@ void WarnOfOtherData(const View& view, Conditions& out) {
 }
 
 void ReportUndoOption(const View& view, Conditions& out) {
-  const std::string offer = plan::DescribeUndo(view);
-  if (offer.empty()) return out.Remove(kRecoveryCanBeUndone);
-  out.Set(kRecoveryCanBeUndone, true, "FormerVolumesAreThere", offer);
+  const auto undo = plan::UndoRecoveryChoice(view);
+  if (!undo || plan::IsApproved(view, undo->id)) return out.Remove(kRecoveryCanBeUndone);
+  out.Set(kRecoveryCanBeUndone, true, "FormerVolumesAreThere",
+          undo->description + " " + undo->warning + " Run " + plan::ApprovalHint(view, undo->id));
 }
 
 }  // namespace

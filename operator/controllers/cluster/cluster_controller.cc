@@ -98,7 +98,8 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
       events_(events),
       metrics_(metrics),
       options_(std::move(options)),
-      backups_(cached, clock) {}
+      backups_(cached, clock),
+      losses_(cached, {live, cached, events, options_.default_repository, options_.user_ids}) {}
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   if (const Status done = ProtectVolumes(live_, cached_, ref); !done.ok()) {
@@ -108,6 +109,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
     metrics_.ForgetCluster(ref.ns, ref.name);
+    losses_.Forget(ref);
     return Requeue{};
   }
   if (!object.ok()) return object.error();
@@ -154,6 +156,7 @@ Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   observed.window = FindWindow(pass.cluster, Now());
   observed.disruptive_tasks = TRY(task::ListDisruptiveTasks(cached_, pass.cluster));
   observed.data_source = TRY(FindDataSourceFacts(cached_, pass.desired, observed));
+  observed.loss = TRY(losses_.Observe(plan::View(pass.desired, observed, Now()), reader));
   pass.observed = std::move(observed);
   pass.plan = plan::MakePlan(pass.desired, pass.observed, Now());
   return {};

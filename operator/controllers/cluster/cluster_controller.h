@@ -16,6 +16,7 @@
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/controllers/backup/backup_index.h"
 #include "operator/controllers/cluster/cluster_world.h"
+#include "operator/controllers/cluster/loss_observer.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
@@ -80,6 +81,7 @@ class ClusterController : public runtime::Reconciler {
   runtime::Metrics& metrics_;
   const Options options_;
   backup::BackupIndex backups_;
+  LossObserver losses_;
 };
 
 }  // namespace quorate::op::controllers::cluster

@@ -7,6 +7,7 @@
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
 #include "operator/controllers/approval.h"
+#include "operator/controllers/restore/restore_plan.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/controllers/restore/test_restore.h"
 #include "operator/kube/object.h"
@@ -40,6 +41,21 @@ bool CameWithBootstrappedCluster(const api::EtcdRestore& restore, const api::Etc
          cluster.meta.created && *restore.meta.created <= *cluster.meta.created + kAppliedTogether;
 }
 
+// The usual plan adds no term, so that it keeps its ID when the operator is upgraded.
+std::string PlanIdOf(const RestoreInput& input, const api::Choice& plan) {
+  const api::EtcdRestoreStatus& status = input.restore.status;
+  Json terms = Json::array({input.restore.meta.uid, input.cluster->meta.uid,
+                            model::CurrentTimelineId(*input.cluster), SourcePathOf(input),
+                            status.to_revision, status.content_hash, IsUntested(status),
+                            status.keys ? status.keys->planned_at : 0});
+  if (input.restore.spec.mode == api::RestoreMode::kInPlace) {
+    if (!plan.undoable) terms.push_back("no undo");
+    if (OutageOf(input)) terms.push_back("no quorum");
+  }
+  if (!status.lapsed_approval.empty()) terms.push_back(status.lapsed_approval);
+  return "plan-" + api::ShortHash(DumpJson(terms));
+}
+
 // Why the approval that the restore has does not count.
 std::string WhyApprovalIsInvalid(const api::EtcdRestore& restore) {
   const std::string value = ApprovalOf(restore);
@@ -66,29 +82,48 @@ bool IsApproved(const api::EtcdRestore& restore) {
          status.plan_id_required.empty() && !IsUntested(status);
 }
 
-RestoreDecision AwaitApproval(const RestoreInput& input) {
+std::optional<RestoreDecision> SubmitPlan(RestoreInput& input, api::Choice plan) {
   const api::EtcdRestore& restore = input.restore;
+  api::EtcdRestoreStatus& status = input.restore.status;
+  plan.id = status.plan_id = PlanIdOf(input, plan);
+  if (!status.approved_plan_id.empty() && status.approved_plan_id != plan.id &&
+      status.plan_id_required.empty()) {
+    status.plan_id_required = "the plan has changed since it was approved";
+  }
+  if (!status.plan_id_required.empty())
+    plan.description += " Note: " + status.plan_id_required + ".";
+  status.plan = plan.description;
+  if (IsApproved(restore)) {
+    // A plan that waits for another restore, or for a new cluster, is not final yet.
+    const bool is_final =
+        input.blocked_by.empty() && !model::RecordedClusterId(*input.cluster).empty();
+    if (is_final && ApprovalOf(restore) != plan.id) status.approved_plan_id = plan.id;
+    return std::nullopt;
+  }
   std::string text = "read status.plan; to approve it";
   if (restore.meta.created) {
     text += " before " + api::FormatTime(std::chrono::floor<std::chrono::seconds>(
                              *restore.meta.created + restore.spec.approve_within));
   }
-  text += ": " + ApprovalCommand("etcdrestore", restore.meta, restore.status.plan_id);
-  if (ApprovalOf(restore).empty()) {
-    return SetPhase(input, api::RestorePhase::kAwaitingApproval, text);
-  }
-  return SetPhase(input, api::RestorePhase::kAwaitingApproval,
-                  WhyApprovalIsInvalid(restore) + "; " + text, RestoreAction::kNone,
-                  kReasonInvalidApproval);
+  text += ": " + ApprovalCommand("etcdrestore", restore.meta, plan.id);
+  const bool is_invalid = !ApprovalOf(restore).empty();
+  RestoreDecision wait = SetPhase(input, api::RestorePhase::kAwaitingApproval,
+                                  is_invalid ? WhyApprovalIsInvalid(restore) + "; " + text : text,
+                                  RestoreAction::kNone, is_invalid ? kReasonInvalidApproval : "");
+  wait.status.choices = {std::move(plan)};
+  return wait;
 }
 
-std::string PlanIdOf(const RestoreInput& input) {
-  const api::EtcdRestoreStatus& status = input.restore.status;
-  const Json plan = Json::array({input.restore.meta.uid, input.cluster->meta.uid,
-                                 model::CurrentTimelineId(*input.cluster), SourcePathOf(input),
-                                 status.to_revision, status.content_hash, IsUntested(status),
-                                 status.keys ? status.keys->planned_at : 0});
-  return "plan-" + api::ShortHash(DumpJson(plan));
+RestoreDecision Block(const RestoreInput& input, const std::string& obstacle) {
+  RestoreDecision wait =
+      SetPhase(input, api::RestorePhase::kPending, obstacle, RestoreAction::kNone, kReasonBlocked);
+  wait.status.plan.clear();
+  wait.status.plan_id.clear();
+  const std::string approval = ApprovalOf(input.restore);
+  if (approval.empty()) return wait;
+  wait.status.lapsed_approval = approval.substr(0, kQuotedApprovalBytesMax);
+  wait.status.plan_id_required = "the restore was blocked after it was approved";
+  return wait;
 }
 
 std::string WhyPlanIdIsRequired(const RestoreInput& input) {
@@ -113,9 +148,8 @@ std::string WhyPlanIdIsRequired(const RestoreInput& input) {
   return "";
 }
 
-void NoteReceipt(const std::string& report, api::EtcdRestoreStatus& status) {
-  const std::string time =
-      kube::Text(ParseJson(report), std::string("/") + backup_contract::kRestoredAtField);
+void NoteReceipt(const kube::Json& report, api::EtcdRestoreStatus& status) {
+  const std::string time = kube::Text(report, std::string("/") + backup_contract::kRestoredAtField);
   if (!time.empty()) status.plan_id_required = StartedBefore(time);
 }
 

@@ -3,7 +3,7 @@
 //
 // The annotation quorate.dev/approve names status.planID. That ID depends on the object's UID and
 // on the exact restore point, so it approves one plan of one object. The cluster's name approves
-// any plan in advance, but only that of a restore that was tested and has never run.
+// the first plan that it meets, but only that of a restore that was tested and has never run.
 //
 // A copy of a finished EtcdRestore that comes from Git has neither its UID nor its status. It is
 // recognised by a key made from its name and spec, which is recorded in two places: in the
@@ -16,29 +16,31 @@
 #include <string>
 
 #include "operator/controllers/restore/restore_decision.h"
+#include "operator/kube/object.h"
 #include "operator/model/history.h"
 
 namespace quorate::op::controllers::restore {
 
 // The reason of the condition Complete while the approval has a value that does not count.
 inline constexpr const char* kReasonInvalidApproval = "InvalidApproval";
+inline constexpr const char* kReasonBlocked = "Blocked";
 
 // The value of the approval annotation; empty if there is none.
 std::string ApprovalOf(const api::EtcdRestore& restore);
 bool IsApproved(const api::EtcdRestore& restore);
-// Waits for approval. The message has the command that approves the plan, and says why an existing
-// approval does not count.
-RestoreDecision AwaitApproval(const RestoreInput& input);
+// Puts the plan and its ID into the status of `input`. Returns nullopt if it is approved, and else
+// the decision to wait. REQUIRES: the cluster exists.
+std::optional<RestoreDecision> SubmitPlan(RestoreInput& input, api::Choice plan);
 
-// The ID of the plan in the restore's status. REQUIRES: the cluster exists.
-std::string PlanIdOf(const RestoreInput& input);
+// Waits for the cluster. The approval lapses, because the restore would discard more and more.
+RestoreDecision Block(const RestoreInput& input, const std::string& obstacle);
 
 // The value of status.planIDRequired as far as the EtcdCluster shows; empty if the cluster's name
 // is a valid approval.
 // REQUIRES: the cluster exists, and the restore has not begun to change it.
 std::string WhyPlanIdIsRequired(const RestoreInput& input);
 // Sets status.planIDRequired if the restore's pod has found the receipt of another EtcdRestore.
-void NoteReceipt(const std::string& report, api::EtcdRestoreStatus& status);
+void NoteReceipt(const kube::Json& report, api::EtcdRestoreStatus& status);
 
 // The key of the restore's receipt in a backup store.
 std::string ReceiptKeyOf(const api::EtcdRestore& restore);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "foundation/base/strings.h"
 #include "foundation/io/clock.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
@@ -14,8 +15,6 @@
 #include "operator/cluster/act/second_store.h"
 #include "operator/cluster/observe/restore_source.h"
 #include "operator/cluster/status/conditions.h"
-#include "operator/controllers/backup/backup_pod.h"
-#include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/kstatus.h"
@@ -28,6 +27,8 @@
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/kube/resource.h"
 #include "operator/model/restore_record.h"
+#include "operator/model/restore_target.h"
+#include "operator/model/served_spec.h"
 
 namespace quorate::op::controllers::restore {
 namespace {
@@ -64,18 +65,19 @@ Result<std::optional<T>> FindOurs(kube::Reader& reader, const kube::Resource& re
   return std::optional<T>(std::move(found));
 }
 
-// A pod of a restore that came back without its owner when the namespace was restored.
-bool IsOrphanedCopy(const Json& pod) {
-  return kube::ControllerUid(pod).empty() &&
-         kube::Label(pod, api::kLabelManagedBy) == api::kManagedBy;
-}
-
-Status DeleteExactly(kube::Client& live, const Json& pod) {
-  if (kube::IsDeleting(pod)) return {};
-  kube::DeleteOptions options;
-  options.uid = kube::Uid(pod);
-  const auto gone = live.Delete(resources::kPods, kube::RefOf(pod), options);
-  return gone.ok() || kube::IsNotFound(gone.error()) ? Status() : Status(gone.error());
+std::optional<std::int64_t> LiveRevision(const MemberAccess* members,
+                                         const api::EtcdCluster& cluster) {
+  if (members == nullptr || !IsServing(cluster)) return std::nullopt;
+  const auto connection = members->Connect(cluster);
+  if (!connection.ok() || !connection->etcd) return std::nullopt;
+  etcdclient::CallOptions options;
+  options.timeout = std::chrono::seconds(2);
+  options.one_round = true;
+  std::optional<std::int64_t> newest;
+  for (const auto& status : connection->etcd->StatusOfAll(connection->etcd->endpoints(), options)) {
+    if (status.ok()) newest = std::max(newest.value_or(0), status->header().revision());
+  }
+  return newest;
 }
 
 std::string CompleteReasonOf(const api::EtcdRestoreStatus& status) {
@@ -133,13 +135,14 @@ api::EtcdCluster MakeInspectionCluster(const api::EtcdRestore& restore,
 
 RestoreController::RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                                      runtime::EventRecorder& events, std::string default_repository,
-                                     api::UserIds default_ids)
+                                     api::UserIds default_ids, const MemberAccess* members)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
       default_repository_(std::move(default_repository)),
-      default_ids_(default_ids),
+      members_(members),
+      jobs_(live, cached, events, default_repository_, default_ids),
       volumes_(live, cached, clock, events) {}
 
 Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
@@ -164,12 +167,21 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   }
   RestoreDecision decision = DecideRestore(*input);
   if (decision.action == RestoreAction::kCreatePod) {
-    TRY(CreatePod(*input));
-    if (!input->pod_problem.empty()) decision = DecideRestore(*input);
+    input->job = TRY(StartJob(*input)).state;
+    if (std::holds_alternative<backup::JobBlocked>(input->job)) decision = DecideRestore(*input);
   }
   const Status done = Act(*input, decision);
   if (!done.ok() && kube::IsConflict(done.error())) return Requeue{std::chrono::seconds(1)};
   TRY(done);
+  // Each status write causes another reconcile, which would find another count of discarded
+  // revisions.
+  const api::EtcdRestoreStatus& before = restore->status;
+  const bool is_same_plan = decision.status.plan_id == before.plan_id &&
+                            decision.status.message == before.message &&
+                            decision.status.plan != before.plan;
+  if (is_same_plan && before.plan_time && input->now - *before.plan_time < kPollInterval)
+    return Requeue{kPollInterval};
+  if (decision.status.plan != before.plan) decision.status.plan_time = input->now;
   TRY(WriteStatus(*restore, decision.status));
   return Requeue{kPollInterval};
 }
@@ -194,6 +206,7 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
   if (input.cluster && input.cluster->meta.deleted) input.cluster.reset();
   if (input.cluster) {
     input.cluster = TRY(ReadClusterOfFleet(cached_, *std::move(input.cluster))).cluster;
+    input.cluster = model::WithoutUnapprovedUpdate(*std::move(input.cluster));
   }
   input.source = TRY(FindSource(restore, input.cluster));
   if (restore.spec.mode == api::RestoreMode::kInspect) {
@@ -204,16 +217,15 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
   const bool is_tested =
       restore.spec.source && restore.status.phase != api::RestorePhase::kRestoring;
   if (is_tested || restore.spec.mode == api::RestoreMode::kKeys) {
-    const auto pod = TRY(FindPod(restore));
-    input.pod_terminating = pod && kube::IsDeleting(*pod);
-    if (pod && !input.pod_terminating) {
-      input.pod = backup::ReadRunPod(*pod);
-      input.pod_approval = kube::Annotation(*pod, api::kAnnotationApprove);
-    }
+    const backup::Job job = TRY(jobs_.Find(restore.meta, RestorePodName(restore)));
+    input.job = job.state;
+    input.job_approval = kube::Annotation(job.pod, api::kAnnotationApprove);
   }
   if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, *input.cluster));
   if (input.cluster && restore.spec.mode == api::RestoreMode::kInPlace) {
-    input.without_volumes = TRY(FindIdsWithoutVolumes(live_, cached_, *input.cluster));
+    input.volumes = TRY(CountUsableVolumes(live_, cached_, *input.cluster));
+    if (restore.status.phase != api::RestorePhase::kRestoring)
+      input.live_revision = LiveRevision(members_, *input.cluster);
   }
   input.safety = TRY(FindOurs<api::EtcdBackup>(live_, resources::kEtcdBackups,
                                                SafetyBackupName(restore), restore));
@@ -268,7 +280,7 @@ Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& 
     case RestoreAction::kCreatePod:  // Reconcile() has created it
       break;
     case RestoreAction::kDeletePod:
-      return DeletePod(input.restore);
+      return jobs_.Delete(TRY(jobs_.Find(input.restore.meta, RestorePodName(input.restore))));
     case RestoreAction::kCreateSafetyBackup:
       return CreateSafetyBackup(input);
     case RestoreAction::kIssueOrder:
@@ -281,57 +293,31 @@ Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& 
   return {};
 }
 
-Result<std::optional<Json>> RestoreController::FindPod(const api::EtcdRestore& restore) {
-  auto pod = TRY(kube::FindObject(live_, resources::kPods,
-                                  {restore.meta.namespace_name, RestorePodName(restore)}));
-  if (pod && kube::ControllerUid(*pod) != restore.meta.uid) pod.reset();
-  return pod;
-}
-
-Status RestoreController::CreatePod(RestoreInput& input) {
-  const api::EtcdRestore& restore = input.restore;
-  const backup::UsableStore store =
-      TRY(backup::FindStore(live_, cached_, {restore.meta.namespace_name, input.source.store}));
-  input.pod_problem = store.problem;
-  if (!store.problem.empty()) return {};
-  Json pod = MakeRestorePod(input, *store.store, default_repository_, default_ids_);
-  TRY(OfferCopy(input, *store.store, pod));
-  const auto created = live_.Create(resources::kPods, pod);
-  if (created.ok()) return {};
-  input.pod_refused = backup::IsPodRefusal(created.error());
-  if (input.pod_refused) {
-    input.pod_problem = "the API server rejected the pod: " + created.error().message;
-  } else if (!kube::IsAlreadyExists(created.error())) {
-    return created.error();
-  } else if (const auto other = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)))) {
-    if (IsOrphanedCopy(*other)) return DeleteExactly(live_, *other);
-    if (kube::ControllerUid(*other) != restore.meta.uid) {
-      input.pod_problem = NameTaken("pod", kube::Name(pod)).message;
-    }
-  }
-  return {};
+Result<backup::Job> RestoreController::StartJob(const RestoreInput& input) {
+  backup::JobSpec job =
+      jobs_.MakeSpec(api::ToJson(input.restore), RestorePodName(input.restore), &*input.cluster);
+  job.image =
+      model::RestoreImageOf(input.cluster->spec, *input.restore.spec.source, default_repository_);
+  AddRestoreStep(input, job);
+  TRY(OfferCopy(input, job));
+  return jobs_.Start(job, input.source.store);
 }
 
 // Lets the pod read the backup's copy if the first store does not have the backup. A problem with
 // the second store is no error, because the first one may be enough.
-Status RestoreController::OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first,
-                                    Json& pod) {
+Status RestoreController::OfferCopy(const RestoreInput& input, backup::JobSpec& job) {
   if (input.source.copy_store.empty()) return {};
-  const auto second = TRY(backup::FindStore(
-      live_, cached_, {input.restore.meta.namespace_name, input.source.copy_store}));
-  if (!second.problem.empty()) return {};
-  if (!TRY(act::FindObstacle(first, *second.store, cached_)).empty()) return {};
+  const std::string& ns = input.restore.meta.namespace_name;
+  const auto first = TRY(backup::FindStore(live_, cached_, {ns, input.source.store}));
+  const auto second = TRY(backup::FindStore(live_, cached_, {ns, input.source.copy_store}));
+  if (!first.problem.empty() || !second.problem.empty()) return {};
+  if (!TRY(act::FindObstacle(*first.store, *second.store, cached_)).empty()) return {};
   const auto grace_period =
       std::chrono::floor<std::chrono::seconds>(input.cluster->spec.repair.grace_period);
   const api::Time since = input.restore.meta.created.value_or(input.now);
-  act::OfferSecondStore(second.store->spec, act::FailoverTime(first, since, grace_period),
-                        pod["spec"], pod["spec"]["containers"][0]);
+  job.second_store = second.store->spec;
+  job.second_store_after = act::FailoverTime(*first.store, since, grace_period);
   return {};
-}
-
-Status RestoreController::DeletePod(const api::EtcdRestore& restore) {
-  const auto pod = TRY(FindPod(restore));
-  return pod ? DeleteExactly(live_, *pod) : Status();
 }
 
 Status RestoreController::CreateSafetyBackup(const RestoreInput& input) {
@@ -343,10 +329,9 @@ Status RestoreController::CreateSafetyBackup(const RestoreInput& input) {
   backup.meta.labels = {{std::string(api::kLabelManagedBy), std::string(api::kManagedBy)}};
   backup.meta.annotations = {{kAnnotationMadeFor, restore.meta.uid}};
   if (restore.spec.mode == api::RestoreMode::kInPlace && restore.spec.source) {
-    std::vector<std::string> words = {SourcePathOf(input)};
-    AddRestorePointFlags(PinnedSourceOf(input), words);
-    std::string& state = backup.meta.annotations[backup::kAnnotationReturnsTo];
-    for (const std::string& word : words) state += (state.empty() ? "" : " ") + word;
+    std::vector<std::string> words = model::RestoreTargetArguments(PinnedSourceOf(input));
+    words.insert(words.begin(), SourcePathOf(input));
+    backup.meta.annotations[backup::kAnnotationReturnsTo] = strings::Join(words, " ");
   }
   backup.spec.cluster_ref = restore.spec.cluster_ref;
   backup.spec.store_ref = store ? *store : api::LocalRef{input.source.store};

@@ -12,6 +12,8 @@
 #include <string>
 
 #include "operator/api/etcd_backup_store.h"
+#include "operator/controllers/backup/job_runner.h"
+#include "operator/controllers/member_access.h"
 #include "operator/controllers/restore/restore_decision.h"
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/kube/client.h"
@@ -24,9 +26,11 @@ namespace quorate::op::controllers::restore {
 class RestoreController : public runtime::Reconciler {
  public:
   // `default_repository` and `default_ids` apply to its pods unless the cluster sets its own.
+  // Without `members`, a plan cannot count the revisions that it discards.
   RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                     runtime::EventRecorder& events, std::string default_repository = {},
-                    api::UserIds default_ids = api::UserIds::kFixed);
+                    api::UserIds default_ids = api::UserIds::kFixed,
+                    const MemberAccess* members = nullptr);
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
@@ -37,11 +41,8 @@ class RestoreController : public runtime::Reconciler {
                                 const std::optional<api::EtcdCluster>& cluster);
   Result<std::string> FindBlocker(const api::EtcdRestore& restore, const api::EtcdCluster& cluster);
   Status Act(const RestoreInput& input, const RestoreDecision& decision);
-  // The pod of restore_pod.h. If it cannot be created, CreatePod() puts the reason into the input.
-  Result<std::optional<kube::Json>> FindPod(const api::EtcdRestore& restore);
-  Status CreatePod(RestoreInput& input);
-  Status OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first, kube::Json& pod);
-  Status DeletePod(const api::EtcdRestore& restore);
+  Result<backup::Job> StartJob(const RestoreInput& input);
+  Status OfferCopy(const RestoreInput& input, backup::JobSpec& job);
   Status CreateSafetyBackup(const RestoreInput& input);
   Status IssueOrder(const RestoreInput& input, const api::EtcdRestoreStatus& planned);
   Status Record(const api::EtcdCluster& cluster, const model::History& history);
@@ -53,7 +54,8 @@ class RestoreController : public runtime::Reconciler {
   io::Clock& clock_;
   runtime::EventRecorder& events_;
   const std::string default_repository_;
-  const api::UserIds default_ids_;
+  const MemberAccess* const members_;
+  backup::JobRunner jobs_;
   KeptVolumes volumes_;
 };
 

@@ -11,10 +11,12 @@
 #include "operator/controllers/phases.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_keys.h"
+#include "operator/controllers/restore/restore_plan.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/controllers/restore/test_restore.h"
 #include "operator/model/restore_record.h"
+#include "operator/model/restore_target.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::restore {
@@ -25,78 +27,13 @@ using api::RestorePhase;
 // How long a restore may take before its message says how to undo it.
 constexpr std::chrono::minutes kUndoHintAfter{10};
 
-// Why the cluster's last restore cannot be undone; "": it can.
-std::string ObstacleToUndo(const RestoreInput& input, const model::LastRestore& last_restore) {
-  if (last_restore.past.empty())
-    return DescribeCluster(input) + " has no earlier state to go back to";
-  const std::string& previous = last_restore.past.back();
-  if (std::ranges::find(last_restore.gone, previous) != last_restore.gone.end()) {
-    return "the volumes from before EtcdRestore " + last_restore.name +
-           " were deleted after its keepVolumesFor; restore from a backup instead";
-  }
-  if (!input.without_volumes.contains(previous)) return "";
-  return "no usable volume is left from before EtcdRestore " + last_restore.name +
-         "; restore from a backup instead";
-}
-
-bool CanUndo(const RestoreInput& input) {
-  return ObstacleToUndo(input, model::HistoryOf(*input.cluster).last_restore).empty();
-}
-
 std::string UndoHint(const RestoreInput& input) {
   const auto began = model::BranchTimeOf(*input.cluster);
   const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
                      (began && input.now - *began > kUndoHintAfter);
-  if (!stuck || input.restore.spec.undo || !CanUndo(input)) return "";
+  if (!stuck || input.restore.spec.undo || ObstacleToUndo(input)) return "";
   return "; if it does not finish, undo the restore: create an EtcdRestore with undo: true and "
          "safetyBackup.policy: Skip";
-}
-
-std::string PlanOfUndo(const RestoreInput& input, const model::LastRestore& last_restore) {
-  return DescribeCluster(input) + " will go back to the volumes that were kept when EtcdRestore " +
-         last_restore.name +
-         " started. All writes since then will be lost. The revision will decrease, so clients "
-         "that watch or cache keys must be restarted.";
-}
-
-// A source without a time or a revision is the backup alone, however far its archive continues.
-std::string DescribeOmissions(const RestoreInput& input) {
-  const api::RestoreSpec& source = *input.restore.spec.source;
-  if (source.time || source.revision != 0) {
-    if (!input.cluster->spec.auth.enabled) return "";
-    return " Users and roles are not archived: they are restored as of the last full backup before "
-           "that point.";
-  }
-  // The operator has chosen the end of the archive itself, if there was anything after the backup.
-  if (input.restore.meta.annotations.contains(std::string(api::kAnnotationTotalLoss))) return "";
-  const bool is_own = source.backup_ref && !input.source.foreign;
-  if (is_own && !input.cluster->spec.archive) return "";
-  return " Only the backup is restored: any writes that were archived after it are left out. To "
-         "include them, create an EtcdRestore with source.revision or source.time.";
-}
-
-std::string PlanOf(const RestoreInput& input) {
-  const api::RestoreSpec& source = *input.restore.spec.source;
-  const std::int64_t found = input.restore.status.to_revision;
-  const bool is_named = source.revision != 0 || (!source.time && input.source.revision != 0);
-  std::string text = DescribeCluster(input) + " will be restored from " + DescribeSource(input) +
-                     (!is_named && found != 0 ? " (revision " + std::to_string(found) + ")" : "") +
-                     ". All later writes will be lost.";
-  if (const std::int64_t newest = NewestRevision(*input.cluster, std::nullopt); newest != 0) {
-    text += " The newest revision on record is " + std::to_string(newest) +
-            "; the cluster may be further ahead.";
-  }
-  text += DescribeOmissions(input);
-  const std::string current = model::RecordedClusterId(*input.cluster);
-  if (current.empty()) {
-    text += " The cluster is not serving any data, so no safety backup is taken.";
-  } else if (input.without_volumes.contains(current)) {
-    text += " No member has a usable volume, so the restore cannot be undone.";
-  } else {
-    text += " The current volumes are kept, so the restore can be undone.";
-  }
-  if (input.source.foreign) text += " The backup belongs to another cluster.";
-  return text + DescribeTestResult(input.restore.status);
 }
 
 RestoreDecision IssueOrder(const RestoreInput& input) {
@@ -110,7 +47,7 @@ RestoreDecision IssueOrder(const RestoreInput& input) {
   RestoreDecision decision =
       SetPhase(input, RestorePhase::kRestoring, DescribeCluster(input) + " is stopping its members",
                RestoreAction::kIssueOrder);
-  decision.status.from_revision = NewestRevision(*input.cluster, input.safety);
+  decision.status.from_revision = NewestRevision(input);
   return decision;
 }
 
@@ -123,17 +60,18 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::LastResto
                            " replaced this restore before the cluster was serving");
   }
   if (!last_restore.failure.empty()) {
-    return FailRestore(input, "RestoredDiffers",
+    // Release 0.3 recorded no reason, and knew only this one.
+    const std::string& reason = last_restore.failure_reason;
+    return FailRestore(input, reason.empty() ? "RestoredDiffers" : reason.c_str(),
                        DescribeCluster(input) + " is not serving clients, because " +
-                           last_restore.failure + ". Restore from another backup" +
-                           (CanUndo(input) ? ", or create an EtcdRestore with undo: true" : ""));
+                           last_restore.failure + "; its status.choices lists what remains");
   }
   if (IsServing(cluster)) {
     const bool forever = input.restore.spec.keep_volumes_for.count() == 0;
     const std::string kept = forever ? "until you delete them" : "for spec.keepVolumesFor";
     const std::string volumes =
-        CanUndo(input) ? "the previous volumes are kept " + kept
-                       : "no usable volume is left from before, so this cannot be undone";
+        !ObstacleToUndo(input) ? "the previous volumes are kept " + kept
+                               : "no usable volume is left from before, so this cannot be undone";
     RestoreDecision decision =
         SetPhase(input, RestorePhase::kCompleted,
                  DescribeCluster(input) + " is serving the restored data; " + volumes);
@@ -141,9 +79,19 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::LastResto
     SetVolumesKept(input.restore, decision.status, input.now);
     return decision;
   }
-  return SetPhase(
-      input, RestorePhase::kRestoring,
-      DescribeCluster(input) + " is being restored: " + cluster.status.message + UndoHint(input));
+  // The members have their data, so the planner treats this like any other outage.
+  const api::Condition* const lost = status::FindCondition(cluster.status.conditions, "QuorumLost");
+  if (lost != nullptr && lost->status == api::ConditionStatus::kTrue &&
+      lost->last_transition >= model::BranchTimeOf(cluster) &&
+      input.now - lost->last_transition.value_or(input.now) >= model::kRestoreFailsAfter) {
+    return FailRestore(input, "NoQuorum",
+                       DescribeCluster(input) + " has the restored data, but no quorum: " +
+                           cluster.status.message + UndoHint(input));
+  }
+  const std::string& progress = cluster.status.message;
+  return SetPhase(input, RestorePhase::kRestoring,
+                  (progress.empty() ? DescribeCluster(input) + " is being restored" : progress) +
+                      UndoHint(input));
 }
 
 // Takes the safety backup, if one is needed, and then issues the order.
@@ -153,27 +101,33 @@ RestoreDecision StartRestore(const RestoreInput& input) {
 }
 
 // Every step before the order. Each pass checks all of them again, the approval too.
-RestoreDecision Propose(const RestoreInput& input, const model::LastRestore& last_restore) {
+RestoreDecision Propose(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
+  if (const auto obstacle = ObstacleInCluster(input))
+    return Block(input, DescribeCluster(input) + " " + *obstacle);
   if (restore.spec.undo) {
-    const std::string obstacle = ObstacleToUndo(input, last_restore);
-    if (!obstacle.empty()) return FailRestore(input, "NothingToUndo", obstacle);
+    const auto obstacle = ObstacleToUndo(input);
+    if (obstacle)
+      return FailRestore(input, "NothingToUndo", *obstacle + "; restore from a backup instead");
   } else if (!input.source.problem.empty()) {
     return SetPhase(input, RestorePhase::kPending, input.source.problem);
   } else if (auto test = DecideTestRestore(input)) {
     return *std::move(test);
   }
+  if (const auto outage = OutageOf(input); outage && *outage < model::kQuorumLossAfter) {
+    const bool begun = restore.status.phase == RestorePhase::kSafetyBackup;
+    return SetPhase(input, begun ? restore.status.phase : RestorePhase::kPending,
+                    "waiting to see whether " + DescribeCluster(input) + " regains its quorum");
+  }
   RestoreInput planned = input;
   api::EtcdRestoreStatus& status = planned.restore.status;
-  status.plan = restore.spec.undo ? PlanOfUndo(input, last_restore) : PlanOf(input);
-  if (!restore.spec.undo) SetRestorePoint(input, status);
-  const auto& source = restore.spec.source;
-  if (source && !source->time && source->revision == 0 && status.content_hash.empty()) {
-    status.content_hash = input.source.content_hash;
+  if (const auto& source = restore.spec.source) {
+    SetRestorePoint(input, status);
+    const bool is_backup_alone = model::RestoreTargetArguments(*source).empty();
+    if (is_backup_alone && status.content_hash.empty())
+      status.content_hash = input.source.content_hash;
   }
-  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
-  status.plan_id = PlanIdOf(planned);
-  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (auto wait = SubmitPlan(planned, MakeRestorePlan(planned))) return *std::move(wait);
   if (!input.blocked_by.empty()) {
     const bool begun = status.phase == RestorePhase::kSafetyBackup;
     return AwaitOtherRestore(planned, begun ? status.phase : RestorePhase::kAwaitingApproval);
@@ -190,6 +144,10 @@ RestoreDecision Inspect(const RestoreInput& input) {
     return SetPhase(input, RestorePhase::kRestoring,
                     name + " is being created from " + input.source.name,
                     RestoreAction::kCreateInspectionCluster);
+  }
+  if (input.inspection->status.plan.wait_reason == api::WaitReason::kRestoreFailed) {
+    return FailRestore(input, "MemberNotStarted",
+                       name + ": " + input.inspection->status.plan.reason);
   }
   if (IsServing(*input.inspection)) {
     const api::Condition* const ignored =
@@ -208,6 +166,10 @@ RestoreDecision Inspect(const RestoreInput& input) {
 RestoreDecision DecideNext(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
   if (!input.invalid.empty()) return FailRestore(input, "InvalidSpec", input.invalid);
+  if (!input.cluster && restore.status.phase == RestorePhase::kRestoring) {
+    return FailRestore(input, "ClusterDeleted",
+                       DescribeCluster(input) + " was deleted during the restore");
+  }
   if (!input.cluster) {
     return SetPhase(input, restore.status.phase,
                     DescribeCluster(input) + " does not exist; create it");
@@ -235,12 +197,18 @@ RestoreDecision DecideNext(const RestoreInput& input) {
                     DescribeCluster(input) + " is stopping its members" +
                         (progress.empty() ? "" : ": " + progress));
   }
+  for (const model::StartedRestore& started : model::HistoryOf(*input.cluster).started) {
+    if (started.uid != restore.meta.uid || started.failure.empty()) continue;
+    return FailRestore(input, kReasonBlocked,
+                       "nothing was changed, and the approval has lapsed: " + started.failure +
+                           "; create a new EtcdRestore");
+  }
   if (restore.status.phase == RestorePhase::kRestoring) {
     return FailRestore(input, "Withdrawn",
                        "the restore was cancelled before it started; " + DescribeCluster(input) +
                            " keeps its data");
   }
-  return Propose(checked, last_restore);
+  return Propose(checked);
 }
 
 }  // namespace
@@ -282,16 +250,6 @@ bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restor
 
 std::string SafetyBackupName(const api::EtcdRestore& restore) {
   return restore.meta.name + "-before";
-}
-
-std::int64_t NewestRevision(const api::EtcdCluster& cluster,
-                            const std::optional<api::EtcdBackup>& safety) {
-  const api::LastBackupStatus& backup = cluster.status.backup;
-  // A restored cluster started at its floor, far above the backup that it was restored from.
-  const model::LastRestore last_restore = model::HistoryOf(cluster).last_restore;
-  const bool was_restored = last_restore.source && !model::RecordedClusterId(cluster).empty();
-  return std::max({backup.last_successful_revision, backup.archived_revision,
-                   was_restored ? last_restore.floor : 0, safety ? safety->status.revision : 0});
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -14,14 +14,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "operator/api/backup_kinds.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_restore.h"
-#include "operator/backup_plan/run.h"
+#include "operator/backup_plan/job.h"
 
 namespace quorate::op::controllers::restore {
 
@@ -47,13 +47,11 @@ struct RestoreInput {
   std::string blocked_by;  // another EtcdRestore that is changing the cluster, if any
   std::optional<api::EtcdBackup> safety;       // the safety backup, once it exists
   std::optional<api::EtcdCluster> inspection;  // the cluster that mode Inspect has created
-  std::optional<backup_plan::RunPod> pod{};    // the one that RestorePodName() names
-  std::string pod_approval{};    // the approval that the restore had when it was created
-  bool pod_terminating = false;  // a pod is being deleted; its report has been used
-  std::string pod_problem{};     // why the pod cannot be created, if that is known
-  bool pod_refused = false;      // the API server has rejected the pod
-  // The IDs of the current and the previous etcd cluster, if none of their volumes can be used.
-  std::set<std::string> without_volumes{};
+  backup_plan::JobState job{};                 // of the pod that RestorePodName() names
+  std::string job_approval{};  // the approval that the restore had when that pod was created
+  // The number of usable volumes of the current and the previous etcd cluster, by cluster ID.
+  std::map<std::string, std::int64_t> volumes{};
+  std::optional<std::int64_t> live_revision{};  // nullopt: the cluster does not respond
   api::Time now;
 };
 
@@ -78,8 +76,4 @@ RestoreDecision DecideRestore(const RestoreInput& input);
 bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
                    const api::EtcdCluster& cluster);
 std::string SafetyBackupName(const api::EtcdRestore& restore);
-// The newest revision that the cluster is known to have reached; 0 if nothing is known.
-std::int64_t NewestRevision(const api::EtcdCluster& cluster,
-                            const std::optional<api::EtcdBackup>& safety);
-
 }  // namespace quorate::op::controllers::restore

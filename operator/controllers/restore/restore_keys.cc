@@ -24,14 +24,13 @@ using api::RestorePhase;
 using kube::Json;
 
 constexpr std::size_t kKeyNamesMax = 64;  // as in the CRD
-constexpr std::int64_t kScratchMarginBytes = 256 << 20;
 
 bool IsBeingWritten(const api::EtcdRestore& restore) {
   return restore.status.phase == RestorePhase::kRestoring;
 }
 
-api::KeysStatus ReadKeys(const std::string& report) {
-  const Json json = ParseJson(report);
+api::KeysStatus ReadKeys(const backup_plan::JobState& job) {
+  const Json json = ParseJson(std::get<backup_plan::JobSucceeded>(job).report);
   const auto number = [&](const char* name) {
     return json.is_object() ? kube::Number(json, contract::Pointer(contract::kKeysField, name)) : 0;
   };
@@ -64,12 +63,17 @@ std::string CountsOf(const api::KeysStatus& keys) {
   return text;
 }
 
-std::string PlanOfKeys(const RestoreInput& input, const api::KeysStatus& keys) {
+api::Choice PlanOfKeys(const RestoreInput& input) {
+  const api::KeysStatus& keys = *input.restore.status.keys;
   std::string text = "Keys of " + DescribeCluster(input) + " will be restored from " +
                      DescribeSource(input) + ": " + CountsOf(keys) +
                      ". status.keys.names lists the first of them. The cluster keeps serving.";
   if (input.source.foreign) text += " The backup belongs to another cluster.";
-  return text;
+  api::Choice plan = ChoiceOfSource(input);
+  plan.description = text;
+  plan.discarded_revisions = 0;
+  plan.undoable = !SkipsSafetyBackup(input);
+  return plan;
 }
 
 // The report of the current step's pod once it has succeeded. Until then, `wait` is the decision.
@@ -77,9 +81,7 @@ std::optional<backup_plan::RunReport> ReportOfKeys(const RestoreInput& input,
                                                    RestoreDecision& wait) {
   auto report = ReportOfStep(input, wait);
   if (!report || report->good) return report;
-  wait = IsFinalFailure(*report) ? FailRestore(input, report->reason.c_str(),
-                                               report->message + "; create a new EtcdRestore")
-                                 : RetryStep(input, *report);
+  wait = RetryOrFail(input, *report);
   return std::nullopt;
 }
 
@@ -101,21 +103,18 @@ RestoreDecision CompareKeys(const RestoreInput& input) {
   if (!report) return wait;
   RestoreInput planned = input;
   api::EtcdRestoreStatus& status = planned.restore.status;
-  status.keys = ReadKeys(input.pod->report);
+  status.keys = ReadKeys(input.job);
   SetRestorePoint(input, status);
   NoteSourceWasRead(input, *report, status);
   status.from_revision = status.keys->planned_at;
-  status.plan = PlanOfKeys(input, *status.keys);
-  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
-  status.plan_id = PlanIdOf(planned);
+  const auto unapproved = SubmitPlan(planned, PlanOfKeys(planned));
   const api::KeysStatus& keys = *status.keys;
   if (keys.created + keys.changed + keys.deleted == 0) {
     return SetPhase(planned, RestorePhase::kCompleted, "the keys already match the backup",
                     RestoreAction::kDeletePod);
   }
-  RestoreDecision next = IsApproved(planned.restore)
-                             ? SetPhase(planned, RestorePhase::kPending, "the keys were compared")
-                             : AwaitApproval(planned);
+  RestoreDecision next =
+      unapproved.value_or(SetPhase(planned, RestorePhase::kPending, "the keys were compared"));
   next.action = RestoreAction::kDeletePod;
   return next;
 }
@@ -124,7 +123,7 @@ RestoreDecision WriteKeys(const RestoreInput& input) {
   RestoreDecision wait;
   if (!ReportOfKeys(input, wait)) return wait;
   RestoreInput done = input;
-  api::KeysStatus& keys = done.restore.status.keys.emplace(ReadKeys(input.pod->report));
+  api::KeysStatus& keys = done.restore.status.keys.emplace(ReadKeys(input.job));
   std::string text = "the keys were restored: " + CountsOf(keys);
   if (keys.conflicts != 0) {
     text += "; " + std::to_string(keys.conflicts) +
@@ -169,6 +168,8 @@ void AddRange(const api::KeySelection& keys, std::vector<std::string>& command) 
   command.push_back(EncodeBase64(end.empty() ? no_end : end));
 }
 
+}  // namespace
+
 std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
   const api::EtcdCluster& cluster = *input.cluster;
   const api::EtcdRestoreSpec& spec = input.restore.spec;
@@ -179,7 +180,6 @@ std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
       contract::Argument(contract::kBase64Flag),
       contract::Argument(contract::kEndpointsFlag, endpoints + model::ServiceUrl(cluster))};
   for (const api::KeySelection& keys : spec.keys) AddRange(keys, command);
-  AddRestorePointFlags(PinnedSourceOf(input), command);
   const auto& plan = input.restore.status.keys;
   command.push_back(
       IsBeingWritten(input.restore) && plan
@@ -188,28 +188,15 @@ std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
   return command;
 }
 
-}  // namespace
-
 RestoreDecision DecideKeys(const RestoreInput& input) {
   const api::EtcdRestoreStatus& status = input.restore.status;
   if (status.phase == RestorePhase::kRestoring) return WriteKeys(input);
   if (status.phase == RestorePhase::kSafetyBackup) return BeginWriting(input);
   if (!status.keys) return CompareKeys(input);
   RestoreInput planned = input;
-  planned.restore.status.plan_id = PlanIdOf(input);
-  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (auto wait = SubmitPlan(planned, PlanOfKeys(input))) return *std::move(wait);
   if (!input.blocked_by.empty()) return AwaitOtherRestore(planned, RestorePhase::kAwaitingApproval);
   return BeginWriting(planned);
-}
-
-std::string KeysPodName(const api::EtcdRestore& restore) {
-  return restore.meta.name + (IsBeingWritten(restore) ? "-put-back" : "-compare");
-}
-
-RestorePodStep KeysStep(const RestoreInput& input) {
-  const std::int64_t size = input.source.size_bytes;
-  return {KeysPodName(input.restore), CommandOfKeys(input),
-          size > 0 ? size + kScratchMarginBytes : 0};
 }
 
 }  // namespace quorate::op::controllers::restore

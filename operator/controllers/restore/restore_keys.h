@@ -22,8 +22,7 @@ namespace quorate::op::controllers::restore {
 // REQUIRES: mode Keys; the cluster exists, and the spec is valid.
 RestoreDecision DecideKeys(const RestoreInput& input);
 
-// The pod of the current step.
-std::string KeysPodName(const api::EtcdRestore& restore);
-RestorePodStep KeysStep(const RestoreInput& input);
+// The command of the current step, without the restore point.
+std::vector<std::string> CommandOfKeys(const RestoreInput& input);
 
 }  // namespace quorate::op::controllers::restore

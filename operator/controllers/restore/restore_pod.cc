@@ -3,34 +3,31 @@
 #include <chrono>
 
 #include "backup/contract/contract.h"
-#include "operator/api/cluster_defaults.h"
-#include "operator/api/json.h"
 #include "operator/api/names.h"
-#include "operator/controllers/backup/backup_pod.h"
+#include "operator/backup_plan/verification.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_keys.h"
 #include "operator/controllers/restore/restore_steps.h"
-#include "operator/controllers/restore/test_restore.h"
 #include "operator/model/encryption.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::controllers::restore {
 namespace {
-
-using kube::Json;
 
 constexpr std::chrono::minutes kStepRetryDelay{1};  // after a failure
 // Replaying weeks of archive takes hours, and a pod that is killed starts over. quoratectl has its
 // own timeouts for a store that hangs.
 constexpr std::chrono::hours kStepDeadline{24};
+constexpr std::int64_t kScratchMarginBytes = 256 << 20;
 
-// Lets quoratectl read, and once the restore is approved write, its receipt (restore_approval.h).
-void AddReceipt(const api::EtcdRestore& restore, Json& container) {
-  const auto add = [&](const char* name, const std::string& value) {
-    container["env"].push_back({{"name", name}, {"value", value}});
-  };
-  add(backup_contract::kRestoreReceiptVariable, ReceiptKeyOf(restore));
-  add(backup_contract::kRestoreUidVariable, restore.meta.uid);
-  if (IsApproved(restore)) add(backup_contract::kRestoreApprovedVariable, "true");
+// A broken connection or disk can look like damage once, so only the second time counts.
+bool IsFinalFailure(const backup_plan::RunReport& report, std::int32_t earlier_failures) {
+  return report.reason == backup_contract::kReasonInvalidArguments ||
+         report.reason == backup_contract::kReasonAmbiguousSource ||
+         report.reason == backup_contract::kReasonTimelineMismatch ||
+         (report.reason == backup_contract::kReasonBackupDamaged && earlier_failures > 0) ||
+         earlier_failures * kStepRetryDelay >= model::kRestoreFailsAfter;
 }
 
 // A likely cause when a restore point is not found; "": none is known.
@@ -48,72 +45,68 @@ std::string HintAboutArchive(const RestoreInput& input) {
 }  // namespace
 
 std::string RestorePodName(const api::EtcdRestore& restore) {
-  return restore.spec.mode == api::RestoreMode::kKeys ? KeysPodName(restore)
-                                                      : TestRestorePodName(restore);
+  if (restore.spec.mode != api::RestoreMode::kKeys) return restore.meta.name + "-trial";
+  return restore.meta.name +
+         (restore.status.phase == api::RestorePhase::kRestoring ? "-put-back" : "-compare");
 }
 
-Json MakeRestorePod(const RestoreInput& input, const api::EtcdBackupStore& store,
-                    const std::string& default_repository, api::UserIds default_ids) {
-  const api::EtcdCluster& cluster = *input.cluster;
-  const bool keys = input.restore.spec.mode == api::RestoreMode::kKeys;
-  RestorePodStep step = keys ? KeysStep(input) : TestRestoreStep(input);
-  backup::BackupPodRequest request;
-  request.name = std::move(step.pod);
-  request.image = api::ToolsImageOf(cluster.spec, default_repository);
-  request.command = std::move(step.command);
-  request.deadline = kStepDeadline;
-  request.placement = backup::PlacementOf(cluster, default_ids);
-  request.scratch_bytes = step.scratch_bytes;
-  if (keys) request.connects_to = cluster;
-  api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
-  run.meta = input.restore.meta;
-  Json pod = backup::MakeBackupPod(run, store, request);
-  AddReceipt(input.restore, pod["spec"]["containers"][0]);
-  Json& meta = pod["metadata"];
-  meta["annotations"][std::string(api::kAnnotationApprove)] = ApprovalOf(input.restore);
-  // Its log and its report name keys of etcd, so the support bundle leaves it out.
-  if (keys) meta["labels"]["quorate.dev/names-keys"] = "true";
-  meta["labels"].erase(std::string(api::kLabelBackup));
-  meta["ownerReferences"] = Json::array(
-      {kube::OwnerReference(kube::resources::kEtcdRestores, api::ToJson(input.restore))});
-  return pod;
+void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
+  const api::EtcdRestore& restore = input.restore;
+  const std::int64_t size = input.source.size_bytes;
+  if (restore.spec.mode == api::RestoreMode::kKeys) {
+    job.command = CommandOfKeys(input);
+    job.scratch_bytes = size > 0 ? size + kScratchMarginBytes : 0;
+    job.connects_to = input.cluster;
+    job.labels[backup::kLabelNamesKeys] = "true";
+  } else {
+    job.command = {backup_contract::kVerifyCommand, SourcePathOf(input)};
+    job.scratch_bytes = size > 0 ? backup_plan::DiskBytesToRestore(size) : 0;
+  }
+  for (const std::string& word : model::RestoreTargetArguments(PinnedSourceOf(input)))
+    job.command.push_back(word);
+  job.deadline = kStepDeadline;
+  job.annotations[std::string(api::kAnnotationApprove)] = ApprovalOf(restore);
+  // quoratectl reads the receipt, and writes it once the restore is approved (restore_approval.h).
+  job.environment[backup_contract::kRestoreReceiptVariable] = ReceiptKeyOf(restore);
+  job.environment[backup_contract::kRestoreUidVariable] = restore.meta.uid;
+  if (IsApproved(restore)) job.environment[backup_contract::kRestoreApprovedVariable] = "true";
 }
 
 std::optional<backup_plan::RunReport> ReportOfStep(const RestoreInput& input,
                                                    RestoreDecision& wait) {
   const api::RestorePhase phase = input.restore.status.phase;
-  const std::string name = RestorePodName(input.restore);
-  if (input.pod_terminating) {
-    wait = SetPhase(input, phase, "the previous pod " + name + " is terminating");
-    return std::nullopt;
+  const std::string pod = "pod " + RestorePodName(input.restore);
+  if (const auto* blocked = std::get_if<backup::JobBlocked>(&input.job)) {
+    wait = SetPhase(input, phase, blocked->message);
+  } else if (const auto* running = std::get_if<backup::JobRunning>(&input.job)) {
+    wait =
+        SetPhase(input, phase,
+                 pod + " is running" + (running->problem.empty() ? "" : ": " + running->problem));
+  } else {
+    wait = SetPhase(input, phase, pod + " is starting", RestoreAction::kCreatePod);
   }
-  if (!input.pod) {
-    const bool can = input.pod_problem.empty();
-    wait = SetPhase(input, phase, can ? "pod " + name + " is starting" : input.pod_problem,
-                    can ? RestoreAction::kCreatePod : RestoreAction::kNone);
-    return std::nullopt;
-  }
-  const backup_plan::RunPod& pod = *input.pod;
-  if (pod.ended()) return backup_plan::ReportOf(pod);
-  wait = SetPhase(input, phase,
-                  "pod " + name + " is running" + (pod.problem.empty() ? "" : ": " + pod.problem));
-  return std::nullopt;
+  return backup_plan::ReportOf(input.job);
 }
 
-bool IsFinalFailure(const backup_plan::RunReport& report) {
-  return report.reason == backup_contract::kReasonInvalidArguments ||
-         report.reason == backup_contract::kReasonAmbiguousSource ||
-         report.reason == backup_contract::kReasonTimelineMismatch;
-}
-
-RestoreDecision RetryStep(const RestoreInput& input, const backup_plan::RunReport& report) {
-  const auto& ended = input.pod->finished;
-  const bool again = !ended || input.now >= *ended + kStepRetryDelay;
+RestoreDecision RetryOrFail(const RestoreInput& input, const backup_plan::RunReport& report) {
+  const api::EtcdRestoreStatus& status = input.restore.status;
   const bool not_found = report.reason == backup_contract::kReasonBackupNotFound;
-  return SetPhase(input, input.restore.status.phase,
-                  report.reason + ": " + report.message +
-                      (not_found ? HintAboutArchive(input) : "") + "; retrying",
-                  again ? RestoreAction::kDeletePod : RestoreAction::kNone);
+  const std::string cause = report.message + (not_found ? HintAboutArchive(input) : "");
+  if (IsFinalFailure(report, status.failed_attempts)) {
+    const bool has_written = status.phase == api::RestorePhase::kRestoring;
+    RestoreDecision end =
+        FailRestore(input, report.reason.c_str(),
+                    (has_written ? "only some keys may be restored: "
+                                 : "nothing was changed, because the source cannot be restored: ") +
+                        cause + "; create a new EtcdRestore");
+    end.action = RestoreAction::kDeletePod;
+    return end;
+  }
+  RestoreDecision next = SetPhase(input, status.phase, report.reason + ": " + cause + "; retrying");
+  if (report.finished && input.now < *report.finished + kStepRetryDelay) return next;
+  next.action = RestoreAction::kDeletePod;
+  ++next.status.failed_attempts;
+  return next;
 }
 
 }  // namespace quorate::op::controllers::restore

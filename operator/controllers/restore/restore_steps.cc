@@ -3,9 +3,13 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
+#include "foundation/base/json_text.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_plan.h"
 #include "operator/model/restore_record.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::controllers::restore {
 namespace {
@@ -26,6 +30,7 @@ RestoreDecision SetPhase(const RestoreInput& input, RestorePhase phase, const st
   decision.status.observed_generation = input.restore.meta.generation;
   decision.status.phase = phase;
   decision.status.message = message;
+  decision.status.choices.clear();
   if (phase == RestorePhase::kCompleted) decision.status.completion_time = input.now;
   if (reason.empty()) reason = api::Word(phase);
   status::Conditions conditions(std::move(decision.status.conditions),
@@ -52,30 +57,31 @@ std::string DescribeSource(const RestoreInput& input) {
   if (source.time) text += " at " + api::FormatTime(*source.time);
   if (spec.revision != 0)
     text += ", and its archive up to revision " + std::to_string(spec.revision);
+  if (spec.newest.value_or(false)) text += ", and its archive up to the newest state";
   if (spec.time) text += ", and its archive up to " + api::FormatPreciseTime(*spec.time);
   return text;
 }
 
-void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command) {
-  if (source.time) {
-    command.push_back(backup_contract::Argument(backup_contract::kTimeFlag,
-                                                api::FormatPreciseTime(*source.time)));
-  }
-  if (source.revision != 0) {
-    command.push_back(
-        backup_contract::Argument(backup_contract::kRevisionFlag, std::to_string(source.revision)));
-  }
+api::Choice ChoiceOfSource(const RestoreInput& input) {
+  const api::EtcdRestoreStatus& status = input.restore.status;
+  return {.action = api::ChoiceAction::kRestore,
+          .store = input.source.store,
+          .path = SourcePathOf(input),
+          .timeline = status.to_timeline,
+          .revision = status.to_revision,
+          .time = status.to_time};
 }
 
 void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status) {
   const api::RestoreSpec& source = *input.restore.spec.source;
+  const bool is_backup_alone = model::RestoreTargetArguments(source).empty();
   if (source.revision != 0) {
     status.to_revision = source.revision;
-  } else if (!source.time && status.to_revision == 0) {  // only a pod can map a time to a revision
+  } else if (is_backup_alone && status.to_revision == 0) {  // else only a pod can find it
     status.to_revision = input.source.revision;
   }
-  status.to_time = source.time;
-  if (!source.time) status.to_time = input.source.time;
+  if (source.time) status.to_time = source.time;
+  if (is_backup_alone && input.source.time) status.to_time = input.source.time;
 }
 
 std::string SourcePathOf(const RestoreInput& input) {
@@ -88,19 +94,27 @@ api::RestoreSpec PinnedSourceOf(const RestoreInput& input) {
   const api::EtcdRestoreStatus& status = input.restore.status;
   if (!status.test_restore || status.test_restore->path.empty()) return source;
   if (source.store_ref) source.path = status.test_restore->path;
-  if (source.time) {
-    source.time.reset();
-    source.revision = status.to_revision;
-  }
+  if (model::RestoreTargetArguments(source).empty()) return source;
+  // A source with a timeline needs the resolver, so an older image that has read it gets none.
+  if (model::UsesResolver(input.cluster->spec, source)) source.timeline = status.to_timeline;
+  source.time.reset();
+  source.newest.reset();
+  source.revision = status.to_revision;
   return source;
 }
 
 void NoteSourceWasRead(const RestoreInput& input, const backup_plan::RunReport& report,
                        api::EtcdRestoreStatus& status) {
   status.test_restore = api::TestRestoreStatus{
-      report.location, report.copy, input.pod->finished.value_or(input.now), input.pod_approval};
+      report.location, report.copy, report.finished.value_or(input.now), input.job_approval};
   status.to_revision = report.revision;
-  NoteReceipt(input.pod->report, status);
+  status.to_timeline = report.timeline;
+  status.failed_attempts = 0;
+  const kube::Json json = ParseJson(std::get<backup_plan::JobSucceeded>(input.job).report);
+  const auto until = api::ParsePreciseTime(
+      kube::Text(json, backup_contract::Pointer(backup_contract::kRestoredUntilField)));
+  if (!status.to_time) status.to_time = until;
+  NoteReceipt(json, status);
 }
 
 RestoreDecision AwaitOtherRestore(const RestoreInput& input, RestorePhase phase) {
@@ -137,18 +151,13 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   }
   std::string text = "waiting for the safety backup, EtcdBackup " + name + ", to complete";
   if (!backup.message.empty()) text += ": " + backup.message;
-  if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
-    text +=
-        "; if the cluster cannot become available again, delete this EtcdRestore and create a new "
-        "one with "
-        "safetyBackup.policy: Skip";
-  }
   return SetPhase(input, RestorePhase::kSafetyBackup, text);
 }
 
 bool SkipsSafetyBackup(const RestoreInput& input) {
   return input.restore.spec.safety_backup.policy == api::SafetyBackup::kSkip ||
-         model::RecordedClusterId(*input.cluster).empty();
+         model::RecordedClusterId(*input.cluster).empty() ||
+         (input.restore.spec.mode == api::RestoreMode::kInPlace && OutageOf(input));
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -23,8 +23,9 @@ RestoreDecision FailRestore(const RestoreInput& input, const char* reason,
 std::string DescribeCluster(const RestoreInput& input);
 // "EtcdBackup monday, revision 42 at ..., and its archive up to revision 50"
 std::string DescribeSource(const RestoreInput& input);
-// Appends quoratectl's --time or --revision if the source has a restore point.
-void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command);
+// A plan with the source and the restore point of the status.
+api::Choice ChoiceOfSource(const RestoreInput& input);
+
 // REQUIRES: the source is known.
 void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status);
 
@@ -41,7 +42,7 @@ RestoreDecision AwaitOtherRestore(const RestoreInput& input, api::RestorePhase p
 
 // Creates the safety backup or waits for it. Returns nullopt once it is complete.
 std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input);
-// Whether the spec turns the safety backup off, or the cluster has nothing to back up.
+// Whether the spec turns the safety backup off, or the cluster cannot be backed up.
 bool SkipsSafetyBackup(const RestoreInput& input);
 
 }  // namespace quorate::op::controllers::restore

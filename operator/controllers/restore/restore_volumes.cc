@@ -164,21 +164,21 @@ std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdClust
                     "with spec.verify: Restore)";
 }
 
-Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
-                                                    const api::EtcdCluster& cluster) {
-  std::set<std::string> ids;
-  if (const std::string id = model::RecordedClusterId(cluster); !id.empty()) ids.insert(id);
-  if (const auto past = model::HistoryOf(cluster).last_restore.past; !past.empty())
-    ids.insert(past.back());
+Result<std::map<std::string, std::int64_t>> CountUsableVolumes(kube::Reader& live,
+                                                               kube::Reader& cached,
+                                                               const api::EtcdCluster& cluster) {
+  std::map<std::string, std::int64_t> counts;
   const auto claims =
       TRY(live.List(resources::kPersistentVolumeClaims, cluster.meta.namespace_name,
                     std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
   for (const kube::ObjectPtr& claim : claims) {
     const plan::VolumeFacts volume = observe::VolumeFactsOf(*claim);
-    if (!ids.contains(volume.cluster_id) || volume.lost || volume.terminating) continue;
-    if (!IsOnDeletedNode(cached, *claim)) ids.erase(volume.cluster_id);
+    const bool was_removed = volume.retained && volume.kept_for.empty();
+    if (was_removed || volume.lost || volume.terminating || IsOnDeletedNode(cached, *claim))
+      continue;
+    ++counts[volume.cluster_id];
   }
-  return ids;
+  return counts;
 }
 
 void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status,

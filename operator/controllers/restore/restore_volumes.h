@@ -13,7 +13,7 @@
 // Thread: several workers, never two for one object.
 #pragma once
 
-#include <set>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -54,10 +54,10 @@ class KeptVolumes {
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups);
 
-// Of the cluster's current and previous etcd cluster ID, those that have no PVC left from which a
-// member could start.
-Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
-                                                    const api::EtcdCluster& cluster);
+// The number of PVCs from which a member could start, by etcd cluster ID.
+Result<std::map<std::string, std::int64_t>> CountUsableVolumes(kube::Reader& live,
+                                                               kube::Reader& cached,
+                                                               const api::EtcdCluster& cluster);
 
 // Sets the condition VolumesKept if the volumes will be deleted automatically.
 void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status, api::Time now);

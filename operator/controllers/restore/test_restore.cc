@@ -17,8 +17,6 @@ using api::RestorePhase;
 
 constexpr const char* kTrying = "Trying";
 constexpr const char* kNotTried = "NotTried";
-// A broken connection or disk can look like damage once, so only the second time counts.
-constexpr const char* kDamagedOnce = "DamagedOnce";
 // How long the pod may be rejected or unschedulable before the test is skipped. A cluster whose
 // nodes are full can still be restored.
 constexpr std::chrono::minutes kStartTimeout{5};
@@ -70,42 +68,33 @@ RestoreDecision Succeed(const RestoreInput& input, const backup_plan::RunReport&
 }
 
 RestoreDecision HandleTestFailure(const RestoreInput& input, const backup_plan::RunReport& report) {
-  const bool could_not_run = report.reason == "PodFailed" ||
+  const bool could_not_run = report.reason == backup_plan::kReasonPodFailed ||
                              report.reason == backup_contract::kReasonDiskFull ||
                              report.reason == backup_contract::kReasonDiskFailed;
-  if (could_not_run && HasFailedTest(input.restore.status)) return RetryStep(input, report);
+  if (could_not_run && HasFailedTest(input.restore.status)) return RetryOrFail(input, report);
   if (could_not_run) return EndUntested(input, report.reason + ": " + report.message);
-  const api::Condition* const before = FindVerified(input.restore.status);
-  const bool damaged = report.reason == backup_contract::kReasonBackupDamaged;
-  const bool again = before != nullptr && before->reason == kDamagedOnce;
-  if ((damaged && again) || IsFinalFailure(report)) {
-    RestoreDecision end = FailRestore(
-        input, report.reason.c_str(),
-        "nothing was changed, because the source cannot be restored: " + report.message +
-            "; create a new EtcdRestore");
-    end.action = RestoreAction::kDeletePod;
-    return WithVerified(input, std::move(end), ConditionStatus::kFalse, report.reason,
-                        report.message);
-  }
   RestoreInput waiting = input;  // other restores of the cluster may go first now
   waiting.restore.status.phase = RestorePhase::kPending;
-  RestoreDecision next = RetryStep(waiting, report);
-  const bool first_ends = damaged && next.action == RestoreAction::kDeletePod;
-  return WithVerified(input, std::move(next), ConditionStatus::kFalse,
-                      first_ends ? kDamagedOnce : report.reason, report.message);
+  return WithVerified(input, RetryOrFail(waiting, report), ConditionStatus::kFalse, report.reason,
+                      report.message);
 }
 
-// Whether the pod has waited for a node for too long.
-bool IsStuck(const RestoreInput& input) {
-  return input.pod && input.pod->phase == backup_plan::RunPodPhase::kPending &&
-         input.pod->created && input.now - *input.pod->created > kStartTimeout;
-}
-
-// An exhausted quota often frees up when another pod exits.
-bool IsRefusedForLong(const RestoreInput& input) {
+// Why the pod has not started for too long. An exhausted quota often frees up when another pod
+// exits.
+std::optional<std::string> WhyNoPodStarts(const RestoreInput& input) {
+  const auto is_overdue = [&](const std::optional<api::Time>& since) {
+    return since && input.now - *since > kStartTimeout;
+  };
+  const auto* running = std::get_if<backup::JobRunning>(&input.job);
+  if (running != nullptr && !running->started && is_overdue(running->created))
+    return "its pod did not start: " + running->problem;
+  const auto* blocked = std::get_if<backup::JobBlocked>(&input.job);
   const api::Condition* const verified = FindVerified(input.restore.status);
-  return input.pod_refused && verified != nullptr &&
-         input.now - verified->last_transition.value_or(input.now) > kStartTimeout;
+  const bool is_refused =
+      blocked != nullptr && blocked->cause == backup::JobBlocked::Cause::kRefused;
+  if (is_refused && verified != nullptr && is_overdue(verified->last_transition))
+    return blocked->message;
+  return std::nullopt;
 }
 
 // After a total loss the restore stops nothing, and a test would only lengthen the outage.
@@ -122,13 +111,12 @@ bool IsAfterTotalLoss(const RestoreInput& input) {
 std::optional<RestoreDecision> DecideTestRestore(const RestoreInput& input) {
   const api::EtcdRestoreStatus& status = input.restore.status;
   // Delete the pod, or its report would be mistaken for that of the next test restore.
-  if (HasTestResult(status) && input.pod) return RestoreDecision{RestoreAction::kDeletePod, status};
+  const bool has_pod =
+      std::holds_alternative<backup::JobRunning>(input.job) || backup_plan::ReportOf(input.job);
+  if (HasTestResult(status) && has_pod) return RestoreDecision{RestoreAction::kDeletePod, status};
   if (HasTestResult(status) || IsAfterTotalLoss(input)) return std::nullopt;
   const bool failed = HasFailedTest(status);
-  if (!failed && IsRefusedForLong(input)) return EndUntested(input, input.pod_problem);
-  if (!failed && IsStuck(input)) {
-    return EndUntested(input, "its pod did not start: " + input.pod->problem);
-  }
+  if (const auto why = WhyNoPodStarts(input); why && !failed) return EndUntested(input, *why);
   RestoreDecision wait;
   const auto report = ReportOfStep(input, wait);
   if (report) return report->good ? Succeed(input, *report) : HandleTestFailure(input, *report);
@@ -170,19 +158,6 @@ std::string DescribeTestResult(const api::EtcdRestoreStatus& status) {
   const api::TestRestoreStatus& test = *status.test_restore;
   return " A test restore of " + test.path + " passed" +
          (test.copy.empty() ? "" : ", from its copy in " + test.copy) + ".";
-}
-
-std::string TestRestorePodName(const api::EtcdRestore& restore) {
-  return restore.meta.name + "-trial";
-}
-
-RestorePodStep TestRestoreStep(const RestoreInput& input) {
-  RestorePodStep step{
-      TestRestorePodName(input.restore), {backup_contract::kVerifyCommand, SourcePathOf(input)}, 0};
-  AddRestorePointFlags(PinnedSourceOf(input), step.command);
-  if (input.source.size_bytes > 0)
-    step.scratch_bytes = backup_plan::DiskBytesToRestore(input.source.size_bytes);
-  return step;
 }
 
 }  // namespace quorate::op::controllers::restore

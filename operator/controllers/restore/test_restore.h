@@ -38,7 +38,4 @@ bool HasFailedTest(const api::EtcdRestoreStatus& status);
 // A sentence for the plan; "": there was no test restore.
 std::string DescribeTestResult(const api::EtcdRestoreStatus& status);
 
-std::string TestRestorePodName(const api::EtcdRestore& restore);
-RestorePodStep TestRestoreStep(const RestoreInput& input);
-
 }  // namespace quorate::op::controllers::restore

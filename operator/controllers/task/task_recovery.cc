@@ -1,14 +1,15 @@
 // Tasks with which the user approves a quorum recovery from the surviving member, or its undo. The
 // cluster controller does the work (operator/cluster/plan/rules/recover.cc and undo_recovery.cc).
+#include <algorithm>
+
 #include "operator/api/names.h"
-#include "operator/cluster/status/conditions.h"
-#include "operator/cluster/status/warnings.h"
 #include "operator/controllers/task/task_handler.h"
 #include "operator/model/history.h"
 
 namespace quorate::op::controllers::task {
 namespace {
 
+using api::ChoiceAction;
 using api::TaskOutcome;
 namespace resources = kube::resources;
 
@@ -22,37 +23,28 @@ bool IsYoung(const TaskContext& context) {
          kTransientFaultTime;
 }
 
-// The resourceVersion makes Kubernetes reject the approval if the cluster has changed since it was
-// read.
-Status WriteApproval(const TaskContext& context, std::string_view annotation) {
-  const api::ObjectMeta& meta = context.cluster.meta;
-  const kube::Json patch{{"metadata",
-                          {{"resourceVersion", meta.resource_version},
-                           {"annotations", {{std::string(annotation), meta.uid}}}}}};
-  TRY(context.live.Patch(resources::kEtcdClusters, {meta.namespace_name, meta.name},
-                         kube::PatchType::kMerge, patch, {}));
-  return {};
+ChoiceAction ActionOf(const TaskContext& context) {
+  return context.spec().recover_quorum ? ChoiceAction::kRecover : ChoiceAction::kUndoRecovery;
 }
 
-bool HasApproval(const TaskContext& context, std::string_view annotation) {
-  return context.cluster.meta.annotations.contains(std::string(annotation));
+// Returns nullptr if the cluster does not offer it now.
+const api::Choice* FindChoice(const TaskContext& context) {
+  const auto& choices = context.cluster.status.choices;
+  const auto found = std::ranges::find(choices, ActionOf(context), &api::Choice::action);
+  return found == choices.end() ? nullptr : &*found;
 }
 
-// --- recoverQuorum ---
-
-// Whether the status says that the cluster could be recovered from one member, given approval.
-bool AsksForApproval(const api::EtcdCluster& cluster) {
-  return cluster.status.plan.wait_reason == api::WaitReason::kRecoveryApproval;
-}
-
-std::string RecoveryPlan(const TaskContext& context) {
-  return "the cluster will be recovered from one member; its status is waiting for " +
-         context.cluster.status.plan.waiting_for;
-}
-
-// A later loss of quorum may lose more data than the user has reviewed, so the task waits only as
+// A later loss of quorum may lose more data than the user has reviewed, so a recovery waits only as
 // long as a transient fault can last.
-TaskResult NotAskedFor(const TaskContext& context) {
+TaskResult NotOffered(const TaskContext& context) {
+  if (ActionOf(context) == ChoiceAction::kUndoRecovery) {
+    if (model::HistoryOf(context.cluster).former.voters == 0) {
+      return TaskResult::Failed(context.ClusterName() +
+                                " has no old members, so there is no recovery to undo");
+    }
+    return TaskResult::Wait("too few volumes of the old members of " + context.ClusterName() +
+                            " are usable to form a quorum");
+  }
   const std::string& message = context.cluster.status.message;
   std::string text = "the status of " + context.ClusterName() + " does not ask for a recovery: " +
                      (message.empty() ? "its members are healthy" : message);
@@ -60,95 +52,62 @@ TaskResult NotAskedFor(const TaskContext& context) {
   return may_ask ? TaskResult::Wait(std::move(text)) : TaskResult::Failed(std::move(text));
 }
 
-Result<TaskResult> PlanRecovery(const TaskContext& context, api::TaskStatus& status) {
-  if (!AsksForApproval(context.cluster)) return NotAskedFor(context);
-  status.steps = {{"", TaskOutcome::kPending, "", context.cluster.meta.uid}};
-  status.plan = RecoveryPlan(context);
+Result<TaskResult> PlanChoice(const TaskContext& context, api::TaskStatus& status) {
+  const api::Choice* const choice = FindChoice(context);
+  if (choice == nullptr) return NotOffered(context);
+  status.steps = {{"", TaskOutcome::kPending, "", choice->id}};
+  status.plan = choice->description + (choice->warning.empty() ? "" : " " + choice->warning);
+  if (choice->discarded_revisions > 0) {
+    status.plan += " It discards " + std::to_string(*choice->discarded_revisions) +
+                   " revisions that were backed up; see status.choices of the cluster.";
+  }
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActRecovery(const TaskContext& context, api::TaskStatus& status) {
+Result<TaskResult> ApproveChoice(const TaskContext& context, api::TaskStatus& status) {
+  const api::EtcdCluster& cluster = context.cluster;
   api::TaskStep& step = status.steps.front();
-  const bool approved = HasApproval(context, api::kAnnotationRecover);
-  if (IsAvailable(context.cluster) && !approved) {
+  const bool recovers = ActionOf(context) == ChoiceAction::kRecover;
+  const std::string annotation(recovers ? api::kAnnotationRecover : api::kAnnotationUndoRecovery);
+  const bool is_approved = cluster.meta.annotations.contains(annotation);
+  const model::FormerMembers former = model::HistoryOf(cluster).former;
+  const bool has_begun =
+      former.undone != recovers && former.since >= context.task.status.start_time;
+  if (!is_approved && IsAvailable(cluster) &&
+      (recovers || (has_begun && former.returning.empty()))) {
     step.outcome = TaskOutcome::kDone;
-    return TaskResult::Done(
-        "the cluster has quorum again; the operator will add the missing members");
+    return TaskResult::Done(std::string(recovers ? "the cluster has quorum again"
+                                                 : "the old members are serving again") +
+                            "; the operator will add the missing members");
   }
-  if (approved || step.outcome != TaskOutcome::kPending) {
-    step.outcome = TaskOutcome::kRunning;
-    return TaskResult::Wait("the operator is recovering the cluster: " +
-                            context.cluster.status.message);
-  }
-  if (!AsksForApproval(context.cluster)) return NotAskedFor(context);
-  const bool was_reviewed = context.spec().approval == api::TaskApproval::kRequired;
-  if (was_reviewed && status.plan != RecoveryPlan(context)) {
+  const api::Choice* const choice = has_begun ? nullptr : FindChoice(context);
+  // A task of release 0.3 has the cluster's UID in place of a plan ID.
+  if (choice != nullptr && choice->id != step.uid && step.uid != cluster.meta.uid) {
     return TaskResult::Failed(
         "the data that would be lost has changed since the plan was approved. Review the status "
         "of " +
         context.ClusterName() + " and create a new task");
   }
-  TRY(WriteApproval(context, api::kAnnotationRecover));
+  if (choice != nullptr && step.outcome == TaskOutcome::kPending) {
+    TRY(context.live.Patch(resources::kEtcdClusters,
+                           {cluster.meta.namespace_name, cluster.meta.name},
+                           kube::PatchType::kMerge,
+                           {{"metadata", {{"annotations", {{annotation, choice->id}}}}}}, {}));
+  } else if (!is_approved && !has_begun) {
+    if (step.outcome == TaskOutcome::kPending) return NotOffered(context);
+    if (!recovers)
+      return TaskResult::Failed("the approval was withdrawn before the undo took effect");
+  }
   step.outcome = TaskOutcome::kRunning;
   step.message = "the approval is recorded";
-  return TaskResult::Wait("the operator is recovering the cluster");
-}
-
-// --- undoRecovery ---
-
-// Returns the RecoveryCanBeUndone condition, or nullptr if the cluster does not have it now.
-const api::Condition* FindOffer(const api::EtcdCluster& cluster) {
-  return status::FindCondition(cluster.status.conditions, status::kRecoveryCanBeUndone);
-}
-
-Result<TaskResult> PlanUndo(const TaskContext& context, api::TaskStatus& status) {
-  if (model::HistoryOf(context.cluster).former.voters == 0) {
-    return TaskResult::Failed(context.ClusterName() +
-                              " has no old members, so there is no recovery to undo");
-  }
-  const api::Condition* offer = FindOffer(context.cluster);
-  if (offer == nullptr) {
-    return TaskResult::Wait("too few volumes of the old members of " + context.ClusterName() +
-                            " are usable to form a quorum");
-  }
-  status.steps = {{"", TaskOutcome::kPending, "", context.cluster.meta.uid}};
-  status.plan = offer->message;
-  return TaskResult::Again(status.plan);
-}
-
-Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) {
-  api::TaskStep& step = status.steps.front();
-  if (HasApproval(context, api::kAnnotationUndoRecovery)) {
-    step.outcome = TaskOutcome::kRunning;
-    return TaskResult::Wait("the cluster is reverting to its old members: " +
-                            context.cluster.status.message);
-  }
-  const model::FormerMembers former = model::HistoryOf(context.cluster).former;
-  const bool changed = former.undone && former.since >= context.task.status.start_time;
-  if (changed) {
-    step.outcome = TaskOutcome::kRunning;
-    if (!former.returning.empty() || !IsAvailable(context.cluster)) {
-      return TaskResult::Wait("the old members are starting: " + context.cluster.status.message);
-    }
-    step.outcome = TaskOutcome::kDone;
-    return TaskResult::Done(
-        "the old members are serving again; the operator will add the missing ones");
-  }
-  if (step.outcome != TaskOutcome::kPending) {
-    return TaskResult::Failed("the approval was withdrawn before the undo took effect");
-  }
-  if (FindOffer(context.cluster) == nullptr) {
-    return TaskResult::Wait("too few volumes of the old members are usable");
-  }
-  TRY(WriteApproval(context, api::kAnnotationUndoRecovery));
-  step.outcome = TaskOutcome::kRunning;
-  step.message = "the approval is recorded";
-  return TaskResult::Wait("the cluster is reverting to its old members");
+  return TaskResult::Wait((recovers ? "the operator is recovering the cluster: "
+                                    : "the cluster is reverting to its old members: ") +
+                          cluster.status.message);
 }
 
 }  // namespace
 
-const TaskHandler kRecoverQuorumHandler{PlanRecovery, ActRecovery};
-const TaskHandler kUndoRecoveryHandler{PlanUndo, ActUndo};
+const TaskHandler kRecoverQuorumHandler{PlanChoice, ApproveChoice};
+const TaskHandler kUndoRecoveryHandler{PlanChoice, ApproveChoice};
 
 }  // namespace quorate::op::controllers::task

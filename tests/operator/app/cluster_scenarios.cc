@@ -190,7 +190,7 @@ Ended RecoveryUndone(Scene& scene) {
   }
   for (const std::string& name : lost) LoseMachineOf(scene, name);
   scene.Until([&] {
-    return kube::Text(scene.Cluster(), "/status/plan/waitingFor").find("recover=") !=
+    return kube::Text(scene.Cluster(), "/status/plan/waitingFor").find("approve=") !=
            std::string::npos;
   });
   scene.Annotate(std::string(api::kAnnotationRecover), kube::Uid(scene.Cluster()));

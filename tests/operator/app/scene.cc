@@ -10,6 +10,9 @@ using kube::Json;
 namespace resources = kube::resources;
 
 // The report of every backup pod, regardless of its command.
+constexpr const char* kResolution =
+    R"({"newestRevision":7,"points":[{"location":"default/a/u/20260101T000000Z-7","revision":7,)"
+    R"("timeline":"initial","time":"2026-01-01T00:00:00Z","abandoned":false}]})";
 constexpr const char* kReport =
     R"({"location":"default/a/u/20260101T000000Z-7","revision":7,"member":"a-1","clusterId":"abc",)"
     R"("serverVersion":"3.6.0","sha256":"00","sizeBytes":100,"storedBytes":40,"ok":true,)"
@@ -45,6 +48,8 @@ Scene::Scene(std::uint64_t seed, const MakeServers& make_servers)
   nodes.run_job = [](const Json& pod) -> std::optional<sim::EtcdWorld::Exit> {
     const bool goes_on = kube::Text(pod, "/spec/containers/0/name") == "archive";
     if (goes_on) return std::nullopt;
+    if (kube::Text(pod, "/spec/containers/0/command/2") == "resolve")
+      return sim::EtcdWorld::Exit{0, kResolution};
     return sim::EtcdWorld::Exit{0, kReport};
   };
   StartOperator();

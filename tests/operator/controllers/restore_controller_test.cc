@@ -121,7 +121,7 @@ TEST_F(RestoreObjectsTest, APlanWhoseRevisionWasCompactedFailsTheRestore) {
   EndPod("back-compare", false, R"({"ok":false,"reason":"InvalidArguments","message":"too old"})");
   Run(restores_, "back");
   EXPECT_EQ(Status("phase"), "Failed");
-  EXPECT_EQ(Status("message"), "too old; create a new EtcdRestore");
+  EXPECT_THAT(Status("message"), testing::EndsWith(": too old; create a new EtcdRestore"));
 }
 
 TEST_F(RestoreObjectsTest, ARestoreThatNobodyApprovesEndsAndFreesItsBackup) {

@@ -10,6 +10,7 @@
 
 #include "operator/api/names.h"
 #include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_steps.h"
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
@@ -43,6 +44,11 @@ void Approve(restore::RestoreInput& input) {
   input.restore.meta.annotations[std::string(api::kAnnotationApprove)] = "a";
 }
 
+void LoseQuorum(restore::RestoreInput& input) {
+  input.cluster->status.conditions = {{"Available", api::ConditionStatus::kFalse, 0,
+                                       input.now - std::chrono::minutes(1), "Test", ""}};
+}
+
 void BackUp(restore::RestoreInput& input, api::BackupPhase phase) {
   input.restore.status.phase = RestorePhase::kSafetyBackup;
   Approve(input);
@@ -62,6 +68,8 @@ restore::RestoreInput Begin() {
   input.source = {"", "EtcdBackup monday", "s", 40, {}, false};
   input.source.path = "a/monday";
   input.source.content_hash = "815";
+  input.volumes = {{"cafe", 3}, {"beef", 3}};
+  input.cluster->status.voters = 3;
   input.restore.status.test_restore = {"a/monday", "", input.now, "a"};
   return input;
 }
@@ -107,13 +115,20 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
        "EtcdRestore first to finish; if that one"},
       {"the backup runs", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kRunning); },
        kSafetyBackup, restore::RestoreAction::kNone, "back-before, to complete"},
-      {"the backup waits for a cluster without a quorum",
+      {"a cluster without a quorum cannot be backed up",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kPending);
-         i.cluster->status.conditions.clear();
+         LoseQuorum(i);
        },
-       kSafetyBackup, restore::RestoreAction::kNone,
-       "delete this EtcdRestore and create a new one"},
+       kRestoring, restore::RestoreAction::kIssueOrder, "is stopping its members"},
+      {"the kept volumes have no quorum",
+       [](restore::RestoreInput& i) {
+         ExecuteOrder(i, "r0");
+         i.volumes["cafe"] = 1;
+         i.restore.spec.source.reset();
+         i.restore.spec.undo = true;
+       },
+       kFailed, restore::RestoreAction::kNone, "have no quorum (1 of 3)"},
       {"the backup failed", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kFailed); },
        kFailed, restore::RestoreAction::kNone, "nothing was changed"},
       {"the backup is complete",
@@ -129,7 +144,7 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
        [](restore::RestoreInput& i) { IssueOrder(i, "r1"); }, kRestoring,
        restore::RestoreAction::kNone, "is stopping its members"},
       {"withdrawn", [](restore::RestoreInput& i) { i.restore.status.phase = kRestoring; }, kFailed,
-       restore::RestoreAction::kNone, "the cluster keeps its data"},
+       restore::RestoreAction::kNone, "EtcdCluster a keeps its data"},
       {"the approval is removed during the safety backup",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kCompleted);
@@ -173,6 +188,42 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
     EXPECT_EQ(api::Word(decision.status.phase), api::Word(row.phase));
     EXPECT_EQ(decision.action, row.action);
     EXPECT_THAT(decision.status.message, HasSubstr(row.message));
+  }
+}
+
+TEST(RestoreDecisionTest, ThePlanCountsTheDiscardedWritesWhichDoNotChangeItsId) {
+  restore::RestoreInput input = Begin();
+  input.live_revision = 213;
+  const api::Choice plan = restore::DecideRestore(input).status.choices.at(0);
+  EXPECT_EQ(plan.discarded_revisions, 173);
+  EXPECT_TRUE(plan.undoable);
+  input.live_revision = 300;
+  EXPECT_EQ(restore::DecideRestore(input).status.plan_id, plan.id);
+}
+
+// A restore that was approved during a migration used to start days later, when that was finished.
+TEST(RestoreDecisionTest, AnApprovalLapsesWhenThePlanIsBlockedOrGetsWorse) {
+  const std::vector<std::function<void(restore::RestoreInput&)>> changes = {
+      [](restore::RestoreInput& i) {
+        i.cluster->status.operation.emplace().type = api::OperationType::kMigrate;
+        i.restore.status = restore::DecideRestore(i).status;
+        EXPECT_THAT(i.restore.status.message, HasSubstr("finish the migration first"));
+        i.cluster->status.operation.reset();
+      },
+      [](restore::RestoreInput& i) { i.volumes["cafe"] = 1; }, LoseQuorum};
+  for (const auto& change : changes) {
+    for (const bool by_name : {true, false}) {
+      restore::RestoreInput input = Begin();
+      std::string& approval = input.restore.meta.annotations[std::string(api::kAnnotationApprove)];
+      approval = by_name ? "a" : restore::DecideRestore(input).status.plan_id;
+      input.restore.status = restore::DecideRestore(input).status;
+      ASSERT_EQ(input.restore.status.phase, RestorePhase::kSafetyBackup);
+      change(input);
+      input.restore.status = restore::DecideRestore(input).status;
+      ASSERT_EQ(input.restore.status.phase, RestorePhase::kAwaitingApproval);
+      approval = input.restore.status.choices.at(0).id;
+      EXPECT_NE(restore::DecideRestore(input).status.phase, RestorePhase::kAwaitingApproval);
+    }
   }
 }
 
@@ -222,7 +273,7 @@ TEST(RestoreDecisionTest, UnusableVolumesExpireAlthoughTheyAllowNoUndo) {
   input.restore.spec.keep_volumes_for = std::chrono::hours(1);
   ExecuteOrder(input, "r1");
   Serve(*input.cluster, "beef");
-  input.without_volumes = {"cafe"};
+  input.volumes.erase("cafe");
   input.restore.status = restore::DecideRestore(input).status;
   EXPECT_THAT(input.restore.status.message, HasSubstr("cannot be undone"));
   EXPECT_TRUE(restore::KeptVolumes::WillExpire(input.restore));
@@ -247,20 +298,17 @@ class TestRestoreTest : public testing::Test {
   restore::RestoreAction Step() {
     const restore::RestoreDecision decision = restore::DecideRestore(input_);
     input_.restore.status = decision.status;
-    if (decision.action == restore::RestoreAction::kDeletePod) input_.pod.reset();
+    if (decision.action == restore::RestoreAction::kDeletePod) input_.job = {};
     if (decision.action == restore::RestoreAction::kCreatePod) {
-      input_.pod = backup_plan::RunPod{.name = "back-trial", .created = input_.now};
-      input_.pod_approval = restore::ApprovalOf(input_.restore);
+      input_.job = backup_plan::JobRunning{.created = input_.now};
+      input_.job_approval = restore::ApprovalOf(input_.restore);
     }
     return decision.action;
   }
   void EndPod(const std::string& report) {
-    ASSERT_TRUE(input_.pod);
+    ASSERT_TRUE(std::holds_alternative<backup_plan::JobRunning>(input_.job));
     const bool good = report.find("reason") == std::string::npos;
-    input_.pod->phase =
-        good ? backup_plan::RunPodPhase::kSucceeded : backup_plan::RunPodPhase::kFailed;
-    input_.pod->finished = input_.now;
-    input_.pod->report = report;
+    input_.job = backup_plan::EndedJob(good, report, input_.now);
   }
   void RunTest(const std::string& report) {
     ASSERT_EQ(Step(), restore::RestoreAction::kCreatePod) << message();
@@ -381,7 +429,28 @@ TEST_F(TestRestoreTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   EXPECT_THAT(message(), HasSubstr("the cluster was restored or recovered while"));
 }
 
-TEST_F(TestRestoreTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
+TEST_F(TestRestoreTest, ATestThatKeepsFailingEndsTheRestore) {
+  for (int attempt = 0; attempt < 15; ++attempt) {
+    RunTest(kNotReached);
+    input_.now += std::chrono::minutes(1);
+    Step();
+    ASSERT_EQ(phase(), RestorePhase::kPending);
+  }
+  RunTest(kNotReached);
+  EXPECT_EQ(phase(), RestorePhase::kFailed);
+  EXPECT_THAT(message(), HasSubstr("not reached"));
+}
+
+TEST_F(TestRestoreTest, TheNewestStateIsPinnedToWhatWasTested) {
+  input_.restore.spec.source = {.store_ref = api::LocalRef{"s"}, .path = "db/a", .newest = true};
+  RunTest(R"({"location":"db/a/u/monday","revision":57,"timeline":"t2"})");
+  EXPECT_EQ(restore::PinnedSourceOf(input_), (api::RestoreSpec{.store_ref = api::LocalRef{"s"},
+                                                               .path = "db/a/u/monday",
+                                                               .revision = 57,
+                                                               .timeline = "t2"}));
+}
+
+TEST_F(TestRestoreTest, AStoreThatIsUnavailableForMinutesDoesNotEndTheRestore) {
   for (int attempt = 0; attempt < 5; ++attempt) {
     RunTest(R"({"reason":"StoreUnreachable","message":"503"})");
     input_.now += std::chrono::minutes(1);
@@ -433,16 +502,15 @@ TEST_F(TestRestoreTest, ABackupFoundDamagedTwiceFailsTheRestore) {
 TEST_F(TestRestoreTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
   const std::vector<std::function<void()>> obstacles = {
       [&] {
-        input_.pod_refused = true;
-        input_.pod_problem = "the API server rejected the pod: exceeded quota";
-        input_.pod.reset();
+        input_.job =
+            backup_plan::JobBlocked{.message = "the API server rejected the pod: exceeded quota"};
         ExpectToWait();
         EXPECT_EQ(phase(), RestorePhase::kPending) << "the quota may free up soon";
         input_.now += std::chrono::minutes(6);
       },
       [&] { EndPod(R"({"ok":false,"reason":"DiskFull","message":"exceeded quota"})"); },
       [&] {
-        input_.pod->problem = "Unschedulable: exceeded quota";
+        std::get<backup_plan::JobRunning>(input_.job).problem = "Unschedulable: exceeded quota";
         input_.now += std::chrono::minutes(6);
       }};
   for (const auto& happen : obstacles) {

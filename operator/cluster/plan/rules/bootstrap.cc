@@ -21,6 +21,7 @@
 #include "operator/cluster/plan/addresses.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -145,12 +146,6 @@ std::string SourceOfSeed(const PodFacts& pod) {
 
 Verdict StartSeed(const View& view, const MemberView& seed) {
   const std::string& name = seed.name;
-  if (const std::string& difference = view.desired().history.last_restore.failure;
-      !difference.empty()) {
-    return kBootstrap.Stop(difference,
-                           "the restore to be undone (an EtcdRestore with undo: true), or another "
-                           "backup to be restored");
-  }
   if (IsToBeAnother(view, seed)) {
     const std::string why =
         "the spec changed before the cluster was bootstrapped, so its first member is recreated";
@@ -189,7 +184,8 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
                           {"CreatePod " + name});
   }
   // The operator speaks as spec.tls asks now, and a pod from before may refuse that.
-  const bool outdated = pod->ready && pod->revision != view.desired().revision;
+  const bool outdated = pod->ready && pod->revision != view.desired().revision &&
+                        !RestoresWithServedSpec(view.desired());
   if (outdated && seed.server() == nullptr && !pod->terminating) {
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name,
                           "the spec changed before the cluster was bootstrapped, and " + name +
@@ -244,6 +240,7 @@ Verdict Bootstrap(const View& view) {
     Verdict seal = Seal(view);
     return seal ? std::move(seal) : ComeBackSealed(view);
   }
+  if (!view.desired().history.last_restore.failure.empty()) return std::nullopt;  // see TotalLoss
   if (Restores(view) && !view.observed().restore.problem.empty()) {
     return kBootstrap.Wait("", view.observed().restore.problem, "a backup that can be restored");
   }

@@ -4,6 +4,8 @@
 // data.
 #include <set>
 
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/recovery.h"
@@ -32,45 +34,14 @@ std::string HintFor(const View& view) {
          "spec.repair.gracePeriod, so that a quorum recovery can be offered";
 }
 
-// The newest good backup; "": there is none.
-std::string NewestBackup(const View& view) {
-  const api::LastBackupStatus& backup = view.desired().cluster.status.backup;
-  if (backup.last_successful_name.empty()) return "";
-  const auto& time = backup.last_successful_time;
-  return "; the latest is EtcdBackup " + backup.last_successful_name + " with revision " +
-         std::to_string(backup.last_successful_revision) +
-         (time ? " from " + api::FormatTime(*time) : "");
-}
-
-// The choice between the surviving member and the backups; the one that loses less comes first.
-std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
-  const MemberView& survivor = *outlook.survivor;
-  const std::string recovery = "the cluster can be recovered from " + survivor.name +
-                               ", which has revision " +
-                               std::to_string(survivor.server()->revision) +
-                               " (later writes are lost, all volumes are retained, and clients "
-                               "that watch or cache must be restarted). ";
-  const std::string machines =
-      outlook.machines.empty()
-          ? std::string()
-          : "First make sure that the machines of " + outlook.machines + " are powered off. ";
-  const std::string approval = "To approve: " + RecoveryApprovalCommand(view);
-  const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
-  if (stored == 0) return "you to approve a recovery: " + recovery + machines + approval;
-  const auto& backups = view.observed().restore_candidates.backups;
-  const std::string restore = backups.empty()
-                                  ? "Create an EtcdRestore with safetyBackup.policy: Skip"
-                                  : "To restore EtcdBackup " + DescribeBackup(backups.front()) +
-                                        ": " + RestoreCommand(view, backups.front());
-  return "you to choose a source. A restore loses the least: the backups reach revision " +
-         std::to_string(stored) + ". " + machines + restore + " ; otherwise " + recovery + approval;
-}
-
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   std::string restart = "members to restart on their volumes" + HintFor(view);
   if (!view.desired().history.former.returning.empty()) {
-    return restart + "; to revert to the members that ran before them: " + UndoCommand(view);
+    const auto undo = UndoRecoveryChoice(view);
+    if (!undo) return restart;
+    return restart +
+           "; to revert to the members that ran before them: " + ApprovalHint(view, undo->id);
   }
   if (outlook.failed.empty() || view.list_known()) return restart;
   if (!outlook.IsPermanentlyLost()) return "the other members to respond" + HintFor(view);
@@ -83,12 +54,7 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
            ", which may have the newest data; only if that is impossible, power off its machine "
            "and run kubectl delete node";
   }
-  if (survivor == nullptr) {
-    return "you to restore a backup into a new cluster (bootstrap.restore), unless you can recover "
-           "that data" +
-           NewestBackup(view);
-  }
-  if (outlook.AllowsRecovery()) return OfferRecovery(view, outlook);
+  if (survivor == nullptr || outlook.AllowsRecovery()) return "a restore";
   return "you to save the data of each responding member, and restore the backup with the highest "
          "revision into a new cluster (bootstrap.restore); the operator does not recover from " +
          survivor->name + " automatically, because " + outlook.obstacle;
@@ -115,6 +81,9 @@ Verdict QuorumLost(const View& view) {
                                    Count(outlook.voters, "voter") + " are running, " +
                                    std::to_string(View::Quorum(outlook.voters)) +
                                    " are needed for quorum";
+  if (outlook.answering >= View::Quorum(outlook.voters)) {
+    reason = "enough voters are running, but they have no leader or respond too slowly";
+  }
   reason += "; no member is removed";
   if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
   // The page is named here, because the message may end with a command that users copy.
@@ -122,13 +91,7 @@ Verdict QuorumLost(const View& view) {
   Plan wait = kQuorumLost.Wait("", reason, WayOut(view, outlook));
   // Else enough members can come back, or they serve where the operator does not reach them.
   if (outlook.IsPermanentlyLost() && !view.list_known()) wait.outcome = WaitingForUser();
-  if (outlook.AllowsRecovery()) {
-    wait.look_again = view.now() + std::chrono::seconds(10);
-    if (view.desired().history.former.returning.empty()) {
-      wait.wait_reason = api::WaitReason::kRecoveryApproval;
-    }
-  }
-  return wait;
+  return LossOf(view) ? OfferChoices(view, std::move(wait)) : wait;
 }
 
 }  // namespace quorate::op::plan

@@ -1,6 +1,6 @@
 // Recover: quorum is permanently lost, and the cluster is recovered from the member with the most
 // recent log (the survivor). Writes that only the lost members had are gone, so the user must
-// approve: with an annotation that holds the cluster's UID, or in advance with
+// approve: by choosing this plan (operator/cluster/plan/choices.h), or in advance with
 // spec.repair.quorumLoss.
 //
 // The order of steps prevents a split brain. First all other members are recorded as left behind.
@@ -11,6 +11,8 @@
 #include <algorithm>
 
 #include "operator/api/names.h"
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/recovery.h"
@@ -22,19 +24,12 @@ namespace {
 constexpr const char* kRule = "recover from a lost quorum";
 constexpr PlanMaker kRecover{kRule, api::Operation::kRecover};
 
-std::string RecoveryApproval(const View& view) {
-  const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto found = annotations.find(std::string(api::kAnnotationRecover));
-  return found == annotations.end() ? "" : found->second;
-}
-
 // Automatic recovery requires that every lost member has been down for spec.repair.gracePeriod, and
 // that none could be brought back with another image or by powering on a machine.
-bool IsRecoveryApproved(const View& view, const MemberView& survivor) {
-  if (RecoveryApproval(view) == view.desired().uid()) return true;
+bool MayRecoverAutomatically(const View& view, const api::Choice& recovery) {
   if (view.spec().repair.quorum_loss != api::Automation::kAuto) return false;
   // A restore would lose less, so the user has to choose.
-  if (RevisionOnlyInBackups(view, survivor) != 0) return false;
+  if (recovery.discarded_revisions != 0) return false;
   // The members of a source cluster may be serving without ours, and none of ours can tell.
   const auto& bootstrap = view.spec().bootstrap;
   const bool migrated = bootstrap && bootstrap->migrate_from;
@@ -47,15 +42,6 @@ bool IsRecoveryApproved(const View& view, const MemberView& survivor) {
     if (view.now() - *member.unhealthy_since < view.spec().repair.grace_period) return false;
   }
   return true;
-}
-
-// An election, or an operator that has just started, looks like a loss of quorum for a few seconds.
-bool IsLostForAWhile(const View& view) {
-  constexpr auto kElections = std::chrono::seconds(30);
-  if (std::ranges::any_of(view.members(), IsLeftBehind)) return true;
-  const api::PlanStatus& plan = view.desired().cluster.status.plan;
-  return plan.operation == api::Operation::kBlocked && plan.since &&
-         view.now() - *plan.since >= kElections;
 }
 
 Verdict LeaveBehind(const View& view, const MemberView& survivor) {
@@ -149,9 +135,10 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
 Verdict Recover(const View& view) {
   if (!view.formed() || Sealing(view) != nullptr) return std::nullopt;
   if (view.HasQuorum()) {
-    if (RecoveryApproval(view).empty()) return std::nullopt;
+    const auto annotation = OutdatedApproval(view);
+    if (!annotation) return std::nullopt;
     constexpr PlanMaker kIdle{kRule, api::Operation::kNone};
-    return kIdle.Act(EndRecovery{}, "",
+    return kIdle.Act(EndRecovery{*annotation}, "",
                      "the cluster has quorum, so the recovery approval is removed");
   }
   // An undo is restarting the former members. If they do not start, the user can revert to the
@@ -162,11 +149,23 @@ Verdict Recover(const View& view) {
     Verdict ended = StopOtherMembers(view, survivor);
     return ended ? std::move(ended) : StartAlone(view, survivor);
   }
-  const QuorumAssessment assessment = AssessQuorum(view);
-  if (!assessment.AllowsRecovery()) return std::nullopt;
-  if (!IsRecoveryApproved(view, *assessment.survivor) || !IsLostForAWhile(view))
+  const std::vector<api::Choice> choices = LossChoices(view);
+  const auto recovery =
+      std::ranges::find(choices, api::ChoiceAction::kRecover, &api::Choice::action);
+  if (recovery == choices.end() ||
+      (!IsApproved(view, recovery->id) && ApprovedRestore(view, choices)))
     return std::nullopt;
-  return LeaveBehind(view, *assessment.survivor);
+  constexpr PlanMaker kApproved{kRule, api::Operation::kBlocked};
+  const std::string why =
+      "quorum is permanently lost, and the recovery from " + recovery->member + " is approved";
+  if (const auto annotation = UnboundApproval(view, recovery->action)) {
+    return kApproved.Act(BindApproval{*annotation, recovery->id}, "", why);
+  }
+  if (!IsApproved(view, recovery->id) && !MayRecoverAutomatically(view, *recovery))
+    return std::nullopt;
+  if (!IsLastingLoss(view))
+    return kApproved.WaitBriefly(view, "", why, "30 seconds to confirm the loss");
+  return LeaveBehind(view, *AssessQuorum(view).survivor);
 }
 
 }  // namespace quorate::op::plan

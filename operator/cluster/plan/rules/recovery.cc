@@ -7,7 +7,6 @@
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
-#include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -124,50 +123,12 @@ bool IsRecoveringFromSurvivor(const View& view) {
   return OnlyMember(view) != nullptr && std::ranges::any_of(view.members(), IsLeftBehind);
 }
 
-std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor) {
-  const api::EtcdCluster& cluster = view.desired().cluster;
-  const api::LastBackupStatus& known = cluster.status.backup;
-  const auto branched = model::BranchTimeOf(cluster);
-  const auto if_current = [&](const std::optional<Time>& time, std::int64_t revision) {
-    return time && time >= branched ? revision : 0;
-  };
-  const std::int64_t stored =
-      std::max(if_current(known.last_successful_time, known.last_successful_revision),
-               if_current(known.latest_recoverable_time, known.archived_revision));
-  return stored > survivor.server()->revision ? stored : 0;
-}
-
-std::string DescribeBackup(const RestoreCandidate& backup) {
-  std::string text = backup.name + " from " + api::FormatTime(backup.time) + ", revision " +
-                     std::to_string(backup.revision) + (backup.verified ? ", verified" : "");
-  std::string end = backup.archived_until ? api::FormatPreciseTime(*backup.archived_until) : "";
-  if (backup.archived_until_revision != 0) {
-    end = "revision " + std::to_string(backup.archived_until_revision) +
-          (end.empty() ? "" : " at " + end);
-  }
-  if (!end.empty()) text += ", plus the archive up to " + end;
-  if (!backup.caveat.empty()) text += ", but " + backup.caveat;
-  if (backup.given_up) text += ", from a timeline that a restore abandoned";
-  return text;
-}
-
-std::string RestoreCommand(const View& view, const RestoreCandidate& backup) {
-  return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(api::kAnnotationRecover) + "=" + backup.name;
-}
-
 std::string PodDeletionWait(const PodFacts& pod) {
   std::string text = "pod " + pod.name + " to terminate";
   if (!pod.node_silent_since) return text;
   return text + "; its node " + pod.node +
          " is unreachable: bring it back, or, if the volume can attach elsewhere, " +
          "power off the machine and run kubectl delete node " + pod.node;
-}
-
-std::string RecoveryApprovalCommand(const View& view) {
-  return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(api::kAnnotationRecover) + "=" +
-         view.desired().uid();
 }
 
 const MemberView* OnlyMember(const View& view) {

@@ -49,17 +49,6 @@ bool IsLeftBehind(const MemberView& member);
 // Whether no quorum responds and all members but one were left behind. Recover starts that one.
 bool IsRecoveringFromSurvivor(const View& view);
 
-// Returns the newest revision of the current timeline in the cluster's backups and archive if the
-// survivor lacks it; 0 if a restore would not bring back more than a recovery.
-std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor);
-// "nightly-8 from ..., revision 4700, verified, plus the archive up to ..."
-std::string DescribeBackup(const RestoreCandidate& backup);
-// The command that restores the cluster from this EtcdBackup.
-std::string RestoreCommand(const View& view, const RestoreCandidate& backup);
-
 // "pod b to terminate", and what to do if its node is unreachable.
 std::string PodDeletionWait(const PodFacts& pod);
-// The command that approves the recovery: "kubectl -n db annotate etcdcluster a ...".
-std::string RecoveryApprovalCommand(const View& view);
-
 }  // namespace quorate::op::plan

@@ -20,6 +20,7 @@
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
+#include "operator/cluster/plan/undo.h"
 #include "operator/model/encryption.h"
 
 namespace quorate::op::plan {
@@ -34,22 +35,7 @@ Plan WaitExclusively(const std::string& member, const std::string& reason,
   return kRestoreInPlace.Wait<WaitingExclusively>(member, reason, std::move(waiting_for));
 }
 
-// Whether the volume was retained when a restore replaced this cluster, and is still usable.
-bool CanServeAgain(const VolumeFacts& volume, const std::string& cluster_id) {
-  return volume.retained && !volume.kept_for.empty() && volume.cluster_id == cluster_id &&
-         !volume.terminating && !volume.lost;
-}
-
 // ---- before BeginAnew
-
-std::string UndoRestoreBlocker(const View& view) {
-  const auto& past = view.desired().history.last_restore.past;
-  const bool possible =
-      !past.empty() && std::ranges::any_of(view.observed().stray_volumes, [&](const auto& volume) {
-        return CanServeAgain(volume, past.back());
-      });
-  return possible ? "" : "retained volumes; none exist, so restore a backup instead";
-}
 
 // A member that was removed from the member list has no data that the others lack.
 bool IsRemoved(const View& view, const MemberView& member) {
@@ -75,7 +61,7 @@ std::string RestoreBlocker(const View& view, const model::RestoreOrder& order) {
            "this cluster's members for quorum";
   }
   if (!order.source) {
-    if (std::string undo = UndoRestoreBlocker(view); !undo.empty()) return undo;
+    if (const auto undo = ObstacleToUndoRestore(view)) return "usable volumes, because " + *undo;
   } else if (const std::string& problem = view.observed().restore.problem; !problem.empty()) {
     return "a backup that can be restored: " + problem;
   }
@@ -147,11 +133,30 @@ Verdict Reinstate(const View& view, const std::string& why) {
   return std::nullopt;
 }
 
+// The cluster may serve while an order waits, so the restore would discard more than was approved.
+Verdict ExpireOrder(const View& view, const model::RestoreOrder& order,
+                    const std::string& obstacle) {
+  const auto& started = view.desired().history.started;
+  const auto issued = std::ranges::find(started, order.restore, &model::StartedRestore::uid);
+  if (issued == started.end() || (obstacle.empty() && AnyTerminatingPod(view) == nullptr))
+    return std::nullopt;
+  const auto limit = obstacle.empty() ? model::kRestoreFailsAfter : std::chrono::minutes(1);
+  if (view.now() - issued->time < limit) return std::nullopt;
+  const std::string& last_wait = view.desired().cluster.status.plan.waiting_for;
+  const std::string& cause = obstacle.empty() ? last_wait : obstacle;
+  const std::string message =
+      "it waited too long for " + (cause.empty() ? "the members to stop" : cause);
+  constexpr PlanMaker kIdle{kRestoreRule, api::Operation::kNone};
+  return kIdle.Act(AbortRestore{"Blocked", message}, "",
+                   "the approval of EtcdRestore " + order.name + " has lapsed: " + message);
+}
+
 Verdict ExecuteOrder(const View& view, const model::RestoreOrder& order) {
   const std::string why =
       "EtcdRestore " + order.name +
       (order.source ? " is restoring the cluster from a backup" : " is undoing the last restore");
   const std::string obstacle = RestoreBlocker(view, order);
+  if (Verdict expired = ExpireOrder(view, order, obstacle)) return expired;
   if (!obstacle.empty()) {
     if (Verdict back = Reinstate(view, "the restore cannot continue")) return back;
     constexpr PlanMaker kIdle{kRestoreRule, api::Operation::kNone};

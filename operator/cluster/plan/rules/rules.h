@@ -30,6 +30,7 @@ Verdict Hibernate(const View& view);
 Verdict CheckDataSource(const View& view);
 Verdict FinishInFlight(const View& view);
 Verdict Recover(const View& view);
+Verdict FailedRestore(const View& view);
 Verdict TotalLoss(const View& view);
 Verdict MigrateIn(const View& view);
 Verdict Bootstrap(const View& view);

@@ -12,6 +12,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -193,14 +194,18 @@ model::FormerMembers SwapMemberSets(const View& view) {
 }
 
 Verdict RevertToFormerMembers(const View& view) {
-  const std::string obstacle = UndoBlocker(view);
-  if (!obstacle.empty()) {
+  const std::optional<api::Choice> choice = UndoRecoveryChoice(view);
+  if (const auto annotation = UnboundApproval(view, api::ChoiceAction::kUndoRecovery)) {
+    if (choice) return kUndo.Act(BindApproval{*annotation, choice->id}, "", kUndoReason);
+    const std::string obstacle = UndoBlocker(view);
+    if (obstacle.empty()) return std::nullopt;  // the previous undo finishes first
     constexpr PlanMaker kIdle{kUndoRule, api::Operation::kNone};
     return kIdle.Wait("", "an undo of the quorum recovery was requested",
                       obstacle + "; to cancel it: kubectl -n " + view.desired().ns() +
-                          " annotate etcdcluster " + view.desired().name() + " " +
-                          std::string(api::kAnnotationUndoRecovery) + "-");
+                          " annotate etcdcluster " + view.desired().name() + " " + *annotation +
+                          "-");
   }
+  if (!choice || !IsApproved(view, choice->id)) return std::nullopt;
   if (ParseClusterId(view.observed().annotated_cluster_id) != view.cluster_id()) {
     return std::nullopt;  // Surroundings records the cluster ID first
   }
@@ -216,7 +221,7 @@ Verdict UndoRecovery(const View& view) {
   const model::FormerMembers& former = view.desired().history.former;
   if (!view.formed() || view.desired().history.order || former.voters == 0) return std::nullopt;
   if (Verdict apart = KeepApart(view)) return apart;
-  Verdict change = IsUndoApproved(view) ? RevertToFormerMembers(view) : std::nullopt;
+  Verdict change = RevertToFormerMembers(view);
   if (change && change->IsFinal()) return change;
   Verdict back = RestartFormerMembers(view);
   return back ? std::move(back) : std::move(change);

@@ -151,7 +151,7 @@ TEST(LoopTest, TwoOfThreeVolumesLostStopsEverythingAndDeletesNothing) {
   for (int i = 0; i < 100; ++i) cluster.Pass();
   EXPECT_EQ(PhaseWordOf(cluster), "QuorumLost") << cluster.Trouble();
   const std::string uid = kube::Uid(cluster.api.All(resources::kEtcdClusters, "db").front());
-  EXPECT_THAT(kube::Text(cluster.Status(), "/message"), HasSubstr("quorate.dev/recover=" + uid));
+  EXPECT_THAT(kube::Text(cluster.Status(), "/message"), HasSubstr("quorate.dev/approve=plan-"));
   EXPECT_EQ(cluster.api.All(resources::kPersistentVolumeClaims, "db").size(), 3u);
   EXPECT_EQ(cluster.etcd.members().size(), 3u);
 

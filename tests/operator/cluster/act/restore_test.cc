@@ -177,7 +177,7 @@ TEST_F(RestoreInPlaceTest, AMemberWhoseKeysDifferFromTheTestRestoreNeverServes) 
   cluster_.etcd.content_hash = 816;
   for (int i = 0; i < 200 && Phase("back") != "Failed"; ++i) Pass("back");
   EXPECT_THAT(Of("back", "message"), HasSubstr("keys differ from those of the test restore"));
-  EXPECT_THAT(Of("back", "message"), HasSubstr("undo: true"));
+  EXPECT_THAT(Of("back", "message"), HasSubstr("status.choices"));
   EXPECT_THAT(kube::Text(cluster_.Status(), "/message"), HasSubstr("keys differ"));
   for (int i = 0; i < 10; ++i) cluster_.Pass();
   for (const std::string& name : cluster_.MemberNames()) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/contract/resolution.h"
 #include "operator/controllers/restore/restore_controller.h"
 #include "operator/kube/resource.h"
 #include "tests/operator/cluster/act/operated_cluster.h"
@@ -23,6 +24,16 @@ const kube::ObjectRef kLost{"db", "a"};
 class TotalLossTest : public testing::Test {
  protected:
   void Begin(const char* policy) {
+    cluster_.nodes.run_job = [this](const Json& pod) -> std::optional<sim::EtcdWorld::Exit> {
+      if (kube::Text(pod, "/spec/containers/0/command/2") == "resolve") {
+        if (store_hangs_) return std::nullopt;
+        return sim::EtcdWorld::Exit{0, backup_contract::FormatResolution(stored_)};
+      }
+      const Json report = {{"location", kube::Text(pod, "/spec/containers/0/command/3")},
+                           {"revision", stored_.points.at(0).revision},
+                           {"contentHash", "815"}};
+      return sim::EtcdWorld::Exit{0, report.dump()};
+    };
     cluster_.ChangeSpec([policy](Json& spec) { spec["repair"]["totalLoss"] = policy; });
     ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
     Json store = kube::MakeObject(resources::kEtcdBackupStores, {"db", "s"});
@@ -44,6 +55,9 @@ class TotalLossTest : public testing::Test {
                           {"location", std::string("db/a/") + name}};
       if (verified) object["status"]["verification"] = {{"phase", "Passed"}, {"mode", "Restore"}};
     });
+    stored_.points.insert(stored_.points.begin(), {std::string("db/a/") + name, "initial", revision,
+                                                   kube::FormatTime(cluster_.clock.WallNow())});
+    stored_.newest_revision = revision;
     cluster_.clock.Advance(std::chrono::minutes(1));
   }
   void LoseAll() {
@@ -72,6 +86,31 @@ class TotalLossTest : public testing::Test {
   }
   std::string Message() { return kube::Text(cluster_.Status(), "/message"); }
 
+  Json Choices() { return cluster_.Status().value("choices", Json::array()); }
+
+  // Returns the name of the EtcdRestore that a restore gets.
+  std::string Approve(const Json& choice) {
+    cluster_.api.Mutate(resources::kEtcdClusters, kLost, [&](Json& object) {
+      object["metadata"]["annotations"]["quorate.dev/approve"] = choice["id"];
+    });
+    return "a-" + kube::Text(choice, "/id");
+  }
+
+  std::string RestoreField(const std::string& name, const char* field) {
+    return kube::Text(cluster_.api.Peek(resources::kEtcdRestores, {"db", name}), field);
+  }
+
+  void RestoreMonday() {
+    Json restore = kube::MakeObject(resources::kEtcdRestores, {"db", "back"});
+    restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+    restore["spec"] =
+        Json::parse(R"({"clusterRef": {"name": "a"}, "safetyBackup": {"policy": "Skip"},
+                                      "source": {"backupRef": {"name": "monday"}}})");
+    cluster_.api.Put(resources::kEtcdRestores, restore);
+  }
+
+  backup_contract::Resolution stored_;
+  bool store_hangs_ = false;
   OperatedCluster cluster_{1};
   kube::Client client_{cluster_.api, cluster_.clock, {}};
   runtime::EventRecorder events_{client_, cluster_.clock, {}};
@@ -83,10 +122,11 @@ TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
   LoseAll();
   Pass(70);
   EXPECT_THAT(cluster_.api.All(resources::kEtcdRestores, "db"), IsEmpty());
-  EXPECT_THAT(Message(), HasSubstr("tuesday from "));
-  EXPECT_THAT(Message(), HasSubstr("revision 40, verified"));
-  EXPECT_THAT(Message(), HasSubstr("kubectl -n db annotate --overwrite etcdcluster a "
-                                   "quorate.dev/recover=tuesday"));
+  ASSERT_EQ(Choices().size(), 2U) << Message();
+  EXPECT_EQ(Choices()[0]["path"], "db/a/tuesday");
+  EXPECT_EQ(Choices()[1]["discardedRevisions"], 1);
+  EXPECT_THAT(Message(), HasSubstr("quorate.dev/approve=" + kube::Text(Choices()[0], "/id")));
+
   cluster_.api.Mutate(resources::kEtcdClusters, kLost, [](Json& object) {
     object["metadata"]["annotations"]["quorate.dev/recover"] = "monday";
   });
@@ -118,7 +158,7 @@ TEST_F(TotalLossTest, ABackupWithALongNameCanBeRestored) {
   EXPECT_EQ(kube::Text(restores[0], "/status/phase"), "Completed");
 }
 
-TEST_F(TotalLossTest, WithPolicyAutoTheNewestVerifiedBackupIsRestoredOnce) {
+TEST_F(TotalLossTest, WithPolicyAutoTheNewestStateIsTestedAndRestoredOnce) {
   Begin("Auto");
   LoseAll();
   Pass(20);
@@ -127,13 +167,13 @@ TEST_F(TotalLossTest, WithPolicyAutoTheNewestVerifiedBackupIsRestoredOnce) {
   Pass(110);
   ASSERT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
   const Json restore = cluster_.api.Peek(resources::kEtcdRestores, {"db", "a-total-loss"});
-  EXPECT_EQ(kube::Text(restore, "/spec/source/backupRef/name"), "monday");
+  EXPECT_EQ(kube::Text(restore, "/status/testRestore/path"), "db/a/tuesday");
   EXPECT_EQ(kube::Text(restore, "/status/phase"), "Completed");
 
   LoseAll();
   Pass(110);
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u) << "the second time the user must decide";
-  EXPECT_THAT(Message(), HasSubstr("you to choose a backup"));
+  EXPECT_THAT(Message(), HasSubstr("you to approve"));
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
@@ -178,22 +218,12 @@ TEST_F(TotalLossTest, TheSameBackupCanBeRestoredASecondTime) {
 class ArchiveAheadTest : public TotalLossTest {
  protected:
   void SetUp() override {
-    cluster_.nodes.run_job = [](const Json&) -> std::optional<sim::EtcdWorld::Exit> {
-      return sim::EtcdWorld::Exit{
-          0, R"({"location":"db/a/monday","revision":1633,"contentHash":"815"})"};
-    };
     cluster_.ChangeSpec([](Json& spec) {
       spec["repair"]["quorumLoss"] = "Auto";
       spec["archive"] = {{"storeRef", {{"name", "s"}}}};
     });
-    const std::string first = kube::FormatTime(cluster_.clock.WallNow());
     Begin("Manual");
-    cluster_.api.Mutate(resources::kEtcdClusters, kLost, [&](Json& object) {
-      object["status"]["backup"] = {
-          {"firstRecoverableTime", first},
-          {"latestRecoverableTime", kube::FormatTime(cluster_.clock.WallNow())},
-          {"archivedRevision", 1633}};
-    });
+    stored_.points.front().revision = stored_.newest_revision = 1633;
     const std::vector<std::string> names = cluster_.MemberNames();
     for (const std::string& name : {names[0], names[1]}) {
       cluster_.nodes.LoseVolume({"db", name + "-data"});
@@ -209,12 +239,12 @@ class ArchiveAheadTest : public TotalLossTest {
 
 TEST_F(ArchiveAheadTest, PolicyAutoWaitsAndTheStatusOffersTheArchive) {
   ASSERT_FALSE(cluster_.IsReady());
-  EXPECT_THAT(Message(), HasSubstr("A restore loses the least: the backups reach revision 1633"));
-  EXPECT_THAT(Message(), HasSubstr("quorate.dev/recover=tuesday"));
-  Choose("tuesday");
+  EXPECT_EQ(Choices().at(0)["action"], "Restore");
+  EXPECT_EQ(Choices().at(0)["discardedRevisions"], 0);
+  const std::string name = Approve(Choices().at(0));
   Pass(100);
   EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
-  const Json restore = cluster_.api.Peek(resources::kEtcdRestores, {"db", "a-from-tuesday"});
+  const Json restore = cluster_.api.Peek(resources::kEtcdRestores, {"db", name});
   EXPECT_EQ(kube::Number(restore, "/spec/source/revision"), 1633);
   EXPECT_NE(kube::Text(restore, "/status/testRestore/path"), "") << "it stopped a member";
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
@@ -229,12 +259,130 @@ TEST_F(ArchiveAheadTest, TheUserMayStillChooseTheSurvivorWhichStartsATimeline) {
   EXPECT_THAT(Timelines(), HasSubstr(R"("cause":"QuorumRecovery")"));
 }
 
+TEST_F(ArchiveAheadTest, AnApprovalLapsesWhenItsPlanWouldDiscardMore) {
+  Json recovery;
+  for (const Json& choice : Choices()) {
+    if (choice["action"] == "Recover") recovery = choice;
+  }
+  ASSERT_GT(kube::Number(recovery, "/discardedRevisions"), 0);
+  stored_.points.front().revision = stored_.newest_revision = 1700;
+  Pass(10);
+  Approve(recovery);
+  Pass(20);
+  EXPECT_EQ(Timelines(), "");
+  EXPECT_EQ(Choices().at(0)["revision"], 1700);
+}
+
+TEST_F(TotalLossTest, AStoreThatDoesNotAnswerIsNamedAndAskedAgain) {
+  Begin("Auto");
+  store_hangs_ = true;
+  LoseAll();
+  Pass(70);
+  EXPECT_THAT(Message(), HasSubstr("EtcdBackupStore s may have newer data"));
+  store_hangs_ = false;
+  Pass(100);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+}
+
+// Such a restore used to stay in the phase Restoring, and no other backup could be chosen.
+TEST_F(TotalLossTest, ARestoreThatMeetsDamageFailsAndTheRestIsOfferedAgain) {
+  Begin("Manual");
+  cluster_.nodes.run_restore = [this](const Json& pod) -> sim::EtcdWorld::Exit {
+    if (kube::Text(pod, "/spec/initContainers/0/args/2") == "db/a/monday") return {0, "{}"};
+    stored_ = {{stored_.points.back()}, 41, {{"BackupDamaged", "a byte differs"}}};
+    return {1, R"({"reason":"BackupDamaged","message":"a byte differs"})"};
+  };
+  LoseAll();
+  Pass(20);
+  const std::string first = Approve(Choices().at(0));
+  Pass(40);
+  EXPECT_EQ(RestoreField(first, "/status/phase"), "Failed");
+  EXPECT_THAT(RestoreField(first, "/status/message"), HasSubstr("a byte differs"));
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/summary"), HasSubstr("Stalled"));
+  ASSERT_EQ(Choices().size(), 1U) << Message();
+  EXPECT_THAT(kube::Text(Choices()[0], "/warning"), HasSubstr("BackupDamaged"));
+  const std::string second = Approve(Choices()[0]);
+  Pass(100);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  EXPECT_EQ(RestoreField(second, "/status/phase"), "Completed");
+}
+
+TEST_F(TotalLossTest, ARestoreThatKeepsFailingEndsAndTheOldVolumesAreTheFirstChoice) {
+  Begin("Manual");
+  cluster_.nodes.run_restore = [](const Json&) {
+    return sim::EtcdWorld::Exit{1, R"({"reason":"StoreUnreachable","message":"503"})"};
+  };
+  RestoreMonday();
+  Pass(80);
+  EXPECT_EQ(RestoreField("back", "/status/phase"), "Restoring");
+  Pass(50);
+  EXPECT_EQ(RestoreField("back", "/status/phase"), "Failed");
+  EXPECT_EQ(Choices().at(0)["action"], "Undo");
+  Approve(Choices().at(0));
+  Pass(60);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 1U);
+}
+
+TEST_F(TotalLossTest, AnOrderThatIsBlockedLapses) {
+  Begin("Manual");
+  cluster_.after_look = [](plan::Observed& observed) { observed.restore.problem = "it is gone"; };
+  RestoreMonday();
+  Pass(20);
+  EXPECT_THAT(RestoreField("back", "/status/message"), HasSubstr("the approval has lapsed"));
+  cluster_.after_look = {};
+  Pass(40);
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 1U);
+}
+
+TEST_F(TotalLossTest, ARestoreDoesNotApplyAnUnapprovedUpdate) {
+  Begin("Manual");
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["update"]["policy"] = "Manual";
+    spec["resources"]["limits"]["memory"] = "999Gi";
+  });
+  Pass(2);
+  EXPECT_THAT(kube::Text(Choices().at(0), "/description"), HasSubstr("999Gi"));
+  RestoreMonday();
+  for (int i = 0; i < 100; ++i) {
+    Pass(1);
+    for (const Json& pod : cluster_.api.All(resources::kPods, "db"))
+      ASSERT_THAT(pod["spec"].dump(), Not(HasSubstr("999Gi")));
+  }
+  EXPECT_EQ(RestoreField("back", "/status/phase"), "Completed");
+  Approve(Choices().at(0));
+  Pass(40);
+  EXPECT_EQ(kube::Number(cluster_.Status(), "/updatedReplicas"), 3);
+}
+
+TEST_F(TotalLossTest, TheHistorySurvivesKubectlReplaceAndDamageStallsTheCluster) {
+  Begin("Manual");
+  RestoreMonday();
+  Pass(100);
+  const auto annotate = [&](const Json& annotations) {
+    cluster_.api.Mutate(resources::kEtcdClusters, kLost,
+                        [&](Json& object) { object["metadata"]["annotations"] = annotations; });
+    Pass(10);
+  };
+  const auto saved = [&] { return cluster_.api.Peek(resources::kEtcdClusters, kLost); };
+  const std::string timelines = kube::Annotation(saved(), "quorate.dev/timelines");
+  ASSERT_NE(timelines, "");
+  Json damaged = saved()["metadata"]["annotations"];
+  damaged["quorate.dev/former-members"] = "{";
+  annotate(damaged);
+  EXPECT_THAT(Message(), HasSubstr("quorate.dev/former-members cannot be read"));
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/summary"), HasSubstr("Stalled"));
+  annotate(Json::object());
+  EXPECT_EQ(kube::Annotation(saved(), "quorate.dev/timelines"), timelines);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+}
+
 TEST_F(TotalLossTest, UnreachableNodesAreNotATotalLoss) {
   Begin("Auto");
   for (const char* node : {"node-1", "node-2", "node-3"}) cluster_.nodes.StopNode(node);
   Pass(110);
   EXPECT_THAT(cluster_.api.All(resources::kEtcdRestores, "db"), IsEmpty());
-  EXPECT_THAT(Message(), Not(HasSubstr("choose a backup")));
+  EXPECT_TRUE(Choices().empty());
 }
 
 }  // namespace

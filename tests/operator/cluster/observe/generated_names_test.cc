@@ -10,7 +10,7 @@
 #include "operator/api/restore_validate.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/observe/planned_backup.h"
-#include "operator/cluster/observe/restore_candidates.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/kube/client.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/kube_api.h"
@@ -51,16 +51,14 @@ class GeneratedNamesTest : public testing::Test {
 };
 
 TEST_F(GeneratedNamesTest, TheRestoreAfterATotalLossHasAValidName) {
-  const auto by_policy = FindRestoreCandidates(desired_, observed_, reader_);
-  ASSERT_TRUE(by_policy.ok()) << by_policy.error().message;
-  EXPECT_EQ(NameErrorOf<api::EtcdRestore>(by_policy->restore), "") << by_policy->restore;
-
   auto& annotations = desired_.cluster.meta.annotations;
-  annotations[std::string(api::kAnnotationRecover)] = "nightly.1-20261224021500-k3j4h5n6";
-  const auto by_user = FindRestoreCandidates(desired_, observed_, reader_);
-  ASSERT_TRUE(by_user.ok()) << by_user.error().message;
-  EXPECT_EQ(NameErrorOf<api::EtcdRestore>(by_user->restore), "") << by_user->restore;
-  EXPECT_NE(by_user->restore, by_policy->restore);
+  observed_.loss.backups = {"nightly.1-20261224021500-k3j4h5n6"};
+  annotations[std::string(api::kAnnotationRecover)] = observed_.loss.backups.front();
+  annotations[std::string(api::kAnnotationApprove)] = "plan-0123abcd";
+  const auto names = plan::ApprovedRestoreNames(plan::View(desired_, observed_, {}));
+  ASSERT_EQ(names.size(), 2U);
+  for (const std::string& name : names) EXPECT_EQ(NameErrorOf<api::EtcdRestore>(name), "") << name;
+  EXPECT_NE(names[0], names[1]);
 }
 
 TEST_F(GeneratedNamesTest, TheBackupBeforeAnUpdateHasAValidName) {

@@ -76,6 +76,7 @@ class Model {
   bool LoseRecord(Name name);
   void WipeStatus();
   void ApproveRecovery();
+  bool ApproveFirstChoice();
   // The machines of a majority are gone with their volumes, and come back. False: not possible now.
   bool LoseMachines();
   bool BringMachinesBack();

@@ -5,6 +5,8 @@
 #include <variant>
 
 #include "operator/api/names.h"
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/plan/update_approval.h"
 #include "tests/operator/cluster/plan/model.h"
@@ -16,14 +18,25 @@ bool IsUpdate(const Step& step) {
   return stop && stop->successor && stop->successor->source == PodSource::kCurrent;
 }
 
+// Only a user who has begun a restore or a recovery does, because either may lose data.
+bool Model::ApproveFirstChoice() {
+  const View view(variant().desired, Observe(), TimeOf(state.now));
+  if (!variant().may_recover && LossOf(view) != Loss::kFailedRestore) return false;
+  const std::vector<api::Choice> choices = LossChoices(view);
+  if (choices.empty() || IsApproved(view, choices.front().id)) return false;
+  api::EtcdCluster cluster = variant().cluster;
+  cluster.meta.annotations[std::string(api::kAnnotationApprove)] = choices.front().id;
+  state.variant = symbols_.Put(cluster);
+  return true;
+}
+
 bool Model::Approve() {
   const View view(variant().desired, seen_, TimeOf(state.now));
   const bool asks = std::ranges::any_of(PausedDisruptions(view), [](const PausedDisruption& one) {
     return one.hold.wait_reason == api::WaitReason::kUpdateApproval;
   });
   if (!asks) return false;
-  const std::string command = UpdateApprovalCommand(view);
-  const std::string id = command.substr(command.rfind('=') + 1);
+  const std::string id = UpdateApprovalId(view);
   constexpr std::uint32_t kApproveEdit =
       0x100000;  // key of a change (SymbolTable::Edited), and the ID
   Edit(kApproveEdit + symbols_.Put(id), [&](api::EtcdCluster& cluster) {

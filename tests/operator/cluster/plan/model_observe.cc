@@ -56,6 +56,13 @@ void Model::FillPod(const MemberState& member, PodFacts& facts) const {
   facts.ready_changed = TimeIf(pod.ready_since);
   facts.created = TimeOf(pod.created);
   facts.problem = pod.node == 0 ? "0/4 nodes are available" : "";
+  facts.restore = {};
+  // Only the search has a user who approves the next choice.
+  if (canonical && state.backup_damaged && pod.node != 0 &&
+      symbols_.LastRestoreOf(pod.forms).source) {
+    facts.problem = "restore failed";
+    facts.restore = {.restarts = 1, .failure_reason = backup_contract::kReasonBackupDamaged};
+  }
   facts.node = pod.node == 0 ? "" : "n" + std::to_string(pod.node);
   facts.revision = symbols_.Text(pod.revision);
   facts.other_image = pod.image != variant().image;
@@ -178,13 +185,16 @@ void Model::FillMembers(bool list_known) {
 
 void Model::FillRest() {
   const Variant& present = variant();
-  seen_.restore_candidates = {};
+  seen_.loss = {};
   const auto has_claim = [](const MemberState& member) { return member.volume.uid != 0; };
-  if (present.recorded != 0 && std::ranges::none_of(state, has_claim)) {
-    seen_.restore_candidates = {
-        .backups = {{.name = "monday", .time = TimeOf(state.now), .verified = true}},
-        .restore = "a-total-loss"};
-    if (state.came_back) seen_.restore_candidates.phase = api::RestorePhase::kCompleted;
+  const bool has_failed = !present.desired.history.last_restore.failure.empty();
+  if (has_failed || (present.recorded != 0 && std::ranges::none_of(state, has_claim))) {
+    seen_.loss.stores = {{"s", backup_contract::Resolution{{{"monday", "initial", 3}}, 3}}};
+    if (state.came_back) {
+      api::EtcdRestore& restore = seen_.loss.restores.emplace_back();
+      restore.meta.name = "a-total-loss";
+      restore.status.phase = api::RestorePhase::kCompleted;
+    }
   }
   seen_.annotated_cluster_id = HexOf(present.recorded);
   seen_.restore.problem = state.backup_missing ? "EtcdBackup monday does not exist" : "";

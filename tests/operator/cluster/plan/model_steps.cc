@@ -17,7 +17,6 @@ namespace {
 
 // Keys of changes (SymbolTable::Edited).
 constexpr std::uint32_t kLatchEdit = 0x1000;  // plus the formation
-constexpr std::uint32_t kEndRecoveryEdit = 0x2000;
 constexpr std::uint32_t kBeginAnewEdit = 0x3000;
 constexpr std::uint32_t kPhaseEdit = 0x4000;  // plus the phase
 
@@ -477,11 +476,32 @@ bool Model::Act(const RecordFormerMembers& step, bool fresh) {
   return true;
 }
 
+// These three are also written only to that exact object.
 template <>
-bool Model::Act(const EndRecovery&, bool) {
-  const std::string key(api::kAnnotationRecover);
-  if (!variant().cluster.meta.annotations.contains(key)) return false;
-  Edit(kEndRecoveryEdit, [&](api::EtcdCluster& cluster) { cluster.meta.annotations.erase(key); });
+bool Model::Act(const EndRecovery& step, bool fresh) {
+  api::EtcdCluster cluster = variant().cluster;
+  if (!fresh || cluster.meta.annotations.erase(step.annotation) == 0) return false;
+  state.variant = symbols_.Put(cluster);
+  return true;
+}
+
+template <>
+bool Model::Act(const BindApproval& step, bool fresh) {
+  if (!fresh) return false;
+  api::EtcdCluster cluster = variant().cluster;
+  cluster.meta.annotations[step.annotation] = step.id;
+  state.variant = symbols_.Put(cluster);
+  return true;
+}
+
+template <>
+bool Model::Act(const AbortRestore& step, bool fresh) {
+  if (!fresh) return false;
+  api::EtcdCluster cluster = variant().cluster;
+  model::History history = variant().desired.history;
+  history.last_restore.failure = step.reason;
+  model::Apply(cluster, model::WriteHistory(history));
+  state.variant = symbols_.Put(cluster);
   return true;
 }
 
@@ -507,7 +527,7 @@ bool Model::Act(const RemoveFinalizer&, bool) {
 // A user's restore may come first; its order is then kept.
 template <>
 bool Model::Act(const StartRestore& step, bool) {
-  if (!variant().restore_pending) Order(api::RestoreSpec{.backup_ref = api::LocalRef{step.backup}});
+  if (!variant().restore_pending) Order(step.source);
   return state.came_back = true;
 }
 

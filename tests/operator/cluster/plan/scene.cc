@@ -11,6 +11,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/plan.h"
 #include "operator/model/urls.h"
 #include "tests/operator/cluster/plan/scene_cluster.h"
@@ -65,17 +66,32 @@ class Scene {
   // The PodDisruptionBudget is correct, unless the scene is about it.
   std::string Play() {
     Plan plan = MakePlan(desired_, observed_, kNow);
-    const auto* budget = plan.step() ? std::get_if<SetDisruptionBudget>(&*plan.step()) : nullptr;
+    const auto* budget = plan.step() ? std::get_if<SetDisruptionBudget>(plan.step()) : nullptr;
     if (budget && !cluster_.is_about_budget()) {
       observed_.budget = budget->min_available;
       plan = MakePlan(desired_, observed_, kNow);
     }
-    const auto* others = plan.step() ? std::get_if<RecordFormerMembers>(&*plan.step()) : nullptr;
+    if (const auto* bind = std::get_if<BindApproval>(plan.step())) {
+      desired_.cluster.meta.annotations[bind->annotation] = bind->id;
+      plan = MakePlan(desired_, observed_, kNow);
+    }
+    const auto* others = plan.step() ? std::get_if<RecordFormerMembers>(plan.step()) : nullptr;
     if (others && cluster_.others_on_record()) {
       desired_.history.former = others->record;
       plan = MakePlan(desired_, observed_, kNow);
     }
-    return Describe(plan);
+    std::string text = Describe(plan);
+    if (const auto* start = std::get_if<StartRestore>(plan.step()); start && start->source) {
+      const api::RestoreSpec& source = *start->source;
+      text += "source: " + (source.backup_ref ? source.backup_ref->name : source.path) + "\n";
+    }
+    for (const api::Choice& choice : ListChoices(View(desired_, observed_, kNow), plan)) {
+      const auto& discarded = choice.discarded_revisions;
+      text += "choice: " + choice.description +
+              (discarded ? " Discards " + std::to_string(*discarded) + "." : "") +
+              (choice.warning.empty() ? "" : " " + choice.warning) + "\n";
+    }
+    return text;
   }
 
  private:

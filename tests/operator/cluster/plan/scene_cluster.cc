@@ -193,7 +193,11 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
       {"comeback",
        [&] { AddRestoreCandidates(value); }},  // names of backups; one with ! is verified
       {"comeback-is",
-       [&] { observed_.restore_candidates.phase = api::FromWord<api::RestorePhase>(value); }},
+       [&] {
+         api::EtcdRestore& restore = observed_.loss.restores.emplace_back();
+         restore.meta.name = "x-total-loss";
+         restore.status.phase = api::FromWord<api::RestorePhase>(value).value();
+       }},
       {"opens-in",
        [&] {
          observed_.window = {true, kNow + minutes(Number(value)), ""};
@@ -221,24 +225,22 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
   return Tell(meanings, word);
 }
 
+// One store's answer. After a name, ! means verified, ~ abandoned, and ? that newer data lacks its
+// key.
 void SceneCluster::AddRestoreCandidates(const std::string& names) {
-  observed_.restore_candidates.restore = "x-total-loss";
+  backup_contract::Resolution answer{.newest_revision = 4700};
   std::istringstream words(names);
-  for (std::string name; words >> name;) {
-    const bool verified = name.ends_with('!');
-    if (verified) name.pop_back();
-    const bool given_up = name.ends_with('~');
-    if (given_up) name.pop_back();
-    const bool has_caveat = name.ends_with('?');
-    if (has_caveat) name.pop_back();
-    observed_.restore_candidates.backups.push_back(
-        {.name = name,
-         .time = kNow - minutes(30),
-         .revision = 4700,
-         .verified = verified,
-         .given_up = given_up,
-         .caveat = has_caveat ? "its store is unreachable" : ""});
+  for (std::string word; words >> word;) {
+    const auto has = [&](char mark) { return word.find(mark) != std::string::npos; };
+    const std::string name = word.substr(0, word.find_first_of("!~?"));
+    if (has('!')) desired_.cluster.status.backup.last_verified_name = name;
+    if (has('?')) answer = {answer.points, 4800, {{"KeyMissing", "key k2 is missing"}}};
+    const auto older = std::ssize(answer.points);
+    answer.points.push_back({name, "initial", 4700 - 100 * older,
+                             api::FormatTime(kNow - minutes(30 + older)), has('~')});
+    observed_.loss.backups.push_back(name);
   }
+  observed_.loss.stores.push_back({"s3", answer});
 }
 
 // An EtcdRestore was approved, and waits to be carried out.

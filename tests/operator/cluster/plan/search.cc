@@ -257,6 +257,7 @@ bool Search::Heal() {
   }
   ill |= model_.BringMachinesBack();
   ill |= model_.OpenGate();
+  if (!ill && plan_.NeedsUser()) ill = model_.ApproveFirstChoice();
   const std::string undo(api::kAnnotationUndoRecovery);
   if (model_.variant().cluster.meta.annotations.contains(undo)) {
     ill = true;

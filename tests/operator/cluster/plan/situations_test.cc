@@ -184,7 +184,7 @@ TEST(ExploreTest, ADeletionInAFullDatabaseIsCompactedWithinTwoMinutes) {
     while (true) {
       const Plan plan = PlanFor(world);
       ASSERT_FALSE(plan.NeedsUser()) << Describe(plan);
-      const auto* compaction = plan.step() ? std::get_if<CompactHistory>(&*plan.step()) : nullptr;
+      const auto* compaction = plan.step() ? std::get_if<CompactHistory>(plan.step()) : nullptr;
       if (compaction != nullptr && compaction->revision > before) break;
       if (plan.step()) world.Do(*plan.step());
       world.Pass(seconds(5));
@@ -279,7 +279,8 @@ TEST(ExploreTest, LosingTwoOfThreeVolumesDeletesNothingAndSaysSo) {
   const Plan plan = PlanFor(world);
   EXPECT_EQ(plan.rule, "quorum lost");
   EXPECT_NE(plan.reason.find("1 of 3 voters are running"), std::string::npos) << plan.reason;
-  EXPECT_NE(plan.waiting_for.find("quorate.dev/recover="), std::string::npos) << plan.waiting_for;
+  EXPECT_NE(plan.waiting_for.find("quorate.dev/approve=plan-"), std::string::npos)
+      << plan.waiting_for;
 }
 
 TEST(ExploreTest, ADeletedClusterStopsItsPodsAndKeepsItsVolumes) {

@@ -164,6 +164,7 @@ Word SymbolTable::Put(api::EtcdCluster cluster) {
   auto made = std::make_unique<Variant>();
   made->cluster = cluster;
   made->cluster.status = {};
+  made->cluster.status.backup.last_verified_name = "monday";
   made->cluster.status.growth = cluster.status.growth;
   made->cluster.status.update = cluster.status.update;
   made->cluster.status.endpoints.client = cluster.status.endpoints.client;
@@ -255,7 +256,7 @@ Word SymbolTable::Put(const Step& step, Word variant) {
         if constexpr (requires { one.initial_cluster; }) key += one.initial_cluster;
         if constexpr (requires { one.peer_url; }) key += one.peer_url;
         if constexpr (requires { one.cluster_id; }) key += "@" + ToHex(one.cluster_id.value);
-        if constexpr (requires { one.id; }) key += "@" + ToHex(one.id.value);
+        if constexpr (requires { one.id.value; }) key += "@" + ToHex(one.id.value);
         if constexpr (requires { one.to_id; }) key += "@" + ToHex(one.to_id.value);
         if constexpr (requires { one.volume; }) {
           for (Name name = 1; name < kNames; ++name) {

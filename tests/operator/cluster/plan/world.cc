@@ -76,6 +76,7 @@ const Desired& World::WhatIsDesired() {
   Desired& desired = symbols_->VariantOf(model_.state.variant).desired;
   desired.cluster.meta = cluster.meta;
   desired.cluster.status = cluster.status;
+  desired.cluster.status.backup.last_verified_name = "monday";
   return desired;
 }
 

@@ -187,7 +187,7 @@ TEST(StatusTest, LostQuorumIsSaidWithWhoIsMissingAndWhatToDo) {
   EXPECT_EQ(status.phase, "QuorumLost");
   const std::string& message = FindCondition(status.conditions, "QuorumLost")->message;
   EXPECT_NE(message.find(world.names[0] + ": it has no volume"), std::string::npos) << message;
-  EXPECT_NE(message.find("quorate.dev/recover="), std::string::npos) << message;
+  EXPECT_NE(message.find("quorate.dev/approve=plan-"), std::string::npos) << message;
 }
 
 // It used to say "nothing is wrong with any member" beside QuorumLost, and an alert on Degraded

@@ -1,0 +1,40 @@
+// Choices: the plans with which a cluster can continue after it has lost its data or its quorum.
+//
+// They come from the volumes and from the resolver's answers, which are merged but never reordered.
+// The status lists them, and the rules Recover and TotalLoss carry out the approved one
+// (approval.h).
+//
+// Thread: pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/cluster/plan/plan.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::plan {
+
+// Why the cluster cannot come back by itself. A member that is only not responding is no loss.
+enum class Loss : std::uint8_t {
+  kQuorum,  // too few voters have usable data
+  kAllVolumes,
+  kFailedRestore,
+};
+std::optional<Loss> LossOf(const View& view);
+
+// An election, or an operator that has just started, looks like a loss for a few seconds.
+bool IsLastingLoss(const View& view);
+
+// The least loss first. Empty until every store has answered or failed to.
+std::vector<api::Choice> LossChoices(const View& view);
+
+// Makes `wait` ask the user to approve one of them. REQUIRES: there is a loss.
+Plan OfferChoices(const View& view, Plan wait);
+
+// status.choices: these if `plan` waits for them, a pending update, and the undo of a recovery.
+std::vector<api::Choice> ListChoices(const View& view, const Plan& plan);
+
+}  // namespace quorate::op::plan

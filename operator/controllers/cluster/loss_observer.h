@@ -1,0 +1,47 @@
+// LossObserver: asks the resolver what each of a lost cluster's backup stores can restore.
+//
+// Only a pod has a store's credentials, so `quoratectl backup resolve` runs in one for each store.
+// It runs again every minute, and at once when the store's spec or the cluster's backups change.
+// The answers are kept in memory only: a new operator asks again.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one cluster.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "foundation/base/mutex.h"
+#include "operator/cluster/plan/view.h"
+#include "operator/controllers/backup/job_runner.h"
+
+namespace quorate::op::controllers::cluster {
+
+class LossObserver {
+ public:
+  LossObserver(kube::Reader& cached, backup::JobRunner jobs)
+      : cached_(cached), jobs_(std::move(jobs)) {}
+
+  // Empty unless the cluster has a loss (plan::LossOf). `reader` is used for the EtcdRestores.
+  Result<plan::LossFacts> Observe(const plan::View& view, kube::Reader& reader);
+  void Forget(const kube::ObjectRef& cluster);
+
+ private:
+  struct Question {
+    std::string digest;  // of everything that would change the answer
+    api::Time since;     // when it was first asked, or last answered
+    std::optional<backup_contract::Resolution> answer{};
+  };
+  using Questions = std::map<std::string, Question>;  // by store
+
+  Status Ask(const plan::View& view, const std::string& store, Question& question);
+  Status DeleteJobs(const api::EtcdCluster& cluster);
+
+  kube::Reader& cached_;
+  backup::JobRunner jobs_;
+  Mutex mutex_;
+  std::map<std::string, Questions> questions_ QUORATE_GUARDED_BY(mutex_);  // by namespace and name
+};
+
+}  // namespace quorate::op::controllers::cluster
