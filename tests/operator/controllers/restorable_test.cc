@@ -1,6 +1,7 @@
 // "Verified" follows the store, the archive and what restores find.
 #include <gmock/gmock.h>
 
+#include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/base_backup_controller.h"
 #include "operator/controllers/listing.h"
@@ -224,6 +225,18 @@ TEST_F(RestorableTest, AnEarlierClustersNewestPointStaysInTheStatus) {
   EXPECT_EQ(Summary().earlier_cluster, "");
 }
 
+TEST(BackupWarningsTest, AreConditionsOfTheClusterOnlyWhileTheyHold) {
+  plan::Desired desired;
+  for (const bool holds : {true, false}) {
+    status::BackupSummary summary;
+    summary.earlier_cluster = summary.missing_key = holds ? "why" : "";
+    desired.cluster.status = status::MakeStatus(desired, {}, {}, {}, summary, {});
+    for (const char* type : {"EarlierClusterFound", "BackupKeyMissing"}) {
+      EXPECT_EQ(status::IsTrue(desired.cluster.status.conditions, type), holds) << type;
+    }
+  }
+}
+
 TEST_F(RestorableTest, ABackupCarriesTheManifestsWithoutStateOrCredentials) {
   const auto manifests_of = [&](const std::string& name) {
     PutBackup(name);
@@ -238,7 +251,8 @@ TEST_F(RestorableTest, ABackupCarriesTheManifestsWithoutStateOrCredentials) {
   Patch(resources::kEtcdClusters, "a", R"({"metadata":{"annotations":{"note":"hush",
       "quorate.dev/accounts":"{\"deletedUsers\":[\"eve\"],\"data\":\"hush\"}"}},
       "status":{"growth":{"size":"99Gi"}},"spec":{"bootstrap":{"adopt":false},"pod":{"spec":{
-      "containers":[{"name":"proxy","args":["$(HOME)/"],"env":[{"name":"T","value":"hush"}]}]}}}})");
+      "containers":[{"name":"proxy","args":["$(HOME)/"],
+      "env":[{"name":"T","value":"hush"}]}]}}}})");
   Create(resources::kEtcdRoles, "app", R"({"spec":{"clusterRef":{"name":"a"}}})");
   Create(resources::kEtcdUsers, "app", R"({"spec":{"clusterRef":{"name":"a"}}})");
   Create(resources::kEtcdUsers, "hush", R"({"spec":{"clusterRef":{"name":"other"}}})");
