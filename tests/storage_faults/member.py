@@ -12,6 +12,9 @@ from members import BIN, PATIENCE, eventually, isolate
 
 __all__ = ["BIN", "Member", "OpenFailure", "eventually", "isolate", "quoratectl"]
 
+# Reading the system's CAs would take more than half of a case's CPU time.
+NO_CAS = {"SSL_CERT_FILE": "/dev/null", "SSL_CERT_DIR": "/dev/null"}
+
 
 class OpenFailure(Exception):
     """An error that the user sees, which is an acceptable result of a fault."""
@@ -50,7 +53,7 @@ class Member:
                    f"--listen-peer-urls={self.peer_url}", "--snapshot-count=30", "--snapshot-catchup-entries=1",
                    "--strict-reconfig-check=false", *self.flags]
         with open(self.log, "w") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | self.environment)
+            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=os.environ | NO_CAS | self.environment)
 
     def start(self):
         """Raises OpenFailure if this member exits first, or one that it needs."""
