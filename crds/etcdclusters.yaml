@@ -1323,8 +1323,8 @@ spec:
                       type: string
                       description: >-
                         Disaster recovery after all members have permanently lost their data. Manual waits for you to
-                        choose a backup; the status lists them. Auto restores the newest verified backup, once. "Off" is
-                        the same as Manual and must be quoted.
+                        approve one of status.choices. Auto restores the newest state after a test restore, once, if the
+                        cluster has a verified backup. "Off" is the same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
@@ -2177,8 +2177,7 @@ spec:
                     awaitedApproval:
                       type: string
                       description: >-
-                        While an update waits for approval, the value of the annotation quorate.dev/update that approves
-                        it.
+                        While an update waits for approval, its ID in status.choices.
                       maxLength: 64
                     expiredApproval:
                       type: string
