@@ -172,7 +172,14 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   }
   const Status done = Act(*input, decision);
   if (!done.ok() && kube::IsConflict(done.error())) return Requeue{std::chrono::seconds(1)};
-  TRY(done);
+  if (!done.ok() && decision.action == RestoreAction::kCreateSafetyBackup &&
+      kube::ReasonOf(done.error()) == kube::Reason::kForbidden) {
+    input->safety.emplace().status = {.phase = api::BackupPhase::kFailed,
+                                      .message = done.error().message};
+    decision = DecideRestore(*input);
+  } else {
+    TRY(done);
+  }
   // Each status write causes another reconcile, which would find another count of discarded
   // revisions.
   const api::EtcdRestoreStatus& before = restore->status;

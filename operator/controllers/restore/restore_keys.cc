@@ -12,6 +12,7 @@
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_steps.h"
+#include "operator/model/restore_record.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::controllers::restore {
@@ -119,9 +120,28 @@ RestoreDecision CompareKeys(const RestoreInput& input) {
   return next;
 }
 
+bool IsUnableToStart(const RestoreInput& input) {
+  if (const auto* running = std::get_if<backup::JobRunning>(&input.job)) {
+    return !running->started &&
+           input.now - running->created.value_or(input.now) >= model::kRestoreFailsAfter;
+  }
+  const auto* blocked = std::get_if<backup::JobBlocked>(&input.job);
+  if (blocked == nullptr || blocked->cause == backup::JobBlocked::Cause::kTerminating) return false;
+  return std::ranges::any_of(model::HistoryOf(*input.cluster).started, [&](const auto& started) {
+    return started.uid == input.restore.meta.uid &&
+           input.now - started.time >= model::kRestoreFailsAfter;
+  });
+}
+
 RestoreDecision WriteKeys(const RestoreInput& input) {
   RestoreDecision wait;
-  if (!ReportOfKeys(input, wait)) return wait;
+  if (!ReportOfKeys(input, wait)) {
+    if (!IsUnableToStart(input)) return wait;
+    wait = FailRestore(input, kReasonBlocked,
+                       "some or all keys were not restored: " + wait.status.message);
+    wait.action = RestoreAction::kDeletePod;
+    return wait;
+  }
   RestoreInput done = input;
   api::KeysStatus& keys = done.restore.status.keys.emplace(ReadKeys(input.job));
   std::string text = "the keys were restored: " + CountsOf(keys);

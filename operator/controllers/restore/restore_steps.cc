@@ -141,7 +141,10 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   }
   const api::BackupStatus& backup = input.safety->status;
   if (backup.phase == api::BackupPhase::kCompleted) return std::nullopt;
-  if (backup.phase == api::BackupPhase::kFailed) {
+  const bool cannot_start =
+      backup.phase == api::BackupPhase::kPending &&
+      input.now - input.safety->meta.created.value_or(input.now) >= model::kRestoreFailsAfter;
+  if (backup.phase == api::BackupPhase::kFailed || cannot_start) {
     return FailRestore(
         input, "SafetyBackupFailed",
         "nothing was changed, because the safety backup, EtcdBackup " + name +

@@ -35,6 +35,7 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   EtcdRestore time_and_revision = GoodRestore();
   time_and_revision.spec.source->time = Time{};
   time_and_revision.spec.source->revision = 7;
+  time_and_revision.spec.source->newest = true;
   EtcdRestore no_keys = GoodRestore();
   no_keys.spec.mode = RestoreMode::kKeys;
   EtcdRestore twice = no_keys;

@@ -213,7 +213,8 @@ void ExpectTidy(const Json& schema, const std::string& path) {
         << path << " is unbounded, which makes rules too costly";
   }
   static const std::set<std::string> kPassedOn = {
-      "spec.pod.spec",  // Kubernetes checks it when the pod is made
+      "spec.pod.spec",   // Kubernetes checks it when the pod is made
+      "status.history",  // it has a version of its own
       "spec.defaults", "status.defaults", "status.fleet.defaults"};  // the operator checks them
   if (!kPassedOn.contains(path)) {
     EXPECT_FALSE(schema.contains("x-kubernetes-preserve-unknown-fields")) << path;

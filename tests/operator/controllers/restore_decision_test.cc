@@ -14,7 +14,7 @@
 #include "operator/controllers/restore/restore_volumes.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
-#include "tests/operator/api/history_edits.h"
+#include "tests/operator/controllers/restore_inputs.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -22,57 +22,6 @@ namespace {
 using api::RestorePhase;
 using ::testing::HasSubstr;
 using ::testing::Not;
-
-void IssueOrder(restore::RestoreInput& input, const std::string& uid) {
-  model::Order(*input.cluster, {uid, "of-" + uid, input.restore.spec.source, /*revision=*/90});
-}
-
-void ExecuteOrder(restore::RestoreInput& input, const std::string& uid) {
-  IssueOrder(input, uid);
-  const auto changes = model::BeginRestore(*input.cluster, uid, input.now);
-  ASSERT_TRUE(changes.ok());
-  model::Apply(*input.cluster, *changes);
-}
-
-void Serve(api::EtcdCluster& cluster, const std::string& id) {
-  cluster.meta.annotations[std::string(api::kAnnotationClusterId)] = id;
-  cluster.status.cluster_id = id;
-  cluster.status.conditions = {{"Available", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
-}
-
-void Approve(restore::RestoreInput& input) {
-  input.restore.meta.annotations[std::string(api::kAnnotationApprove)] = "a";
-}
-
-void LoseQuorum(restore::RestoreInput& input) {
-  input.cluster->status.conditions = {{"Available", api::ConditionStatus::kFalse, 0,
-                                       input.now - std::chrono::minutes(1), "Test", ""}};
-}
-
-void BackUp(restore::RestoreInput& input, api::BackupPhase phase) {
-  input.restore.status.phase = RestorePhase::kSafetyBackup;
-  Approve(input);
-  input.safety.emplace().status.phase = phase;
-  input.safety->status.revision = 88;
-}
-
-// A serving cluster, and an EtcdRestore whose test restore has just passed.
-restore::RestoreInput Begin() {
-  restore::RestoreInput input;
-  input.restore.meta.name = "back";
-  input.restore.meta.uid = "r1";
-  input.restore.spec.cluster_ref.name = "a";
-  input.restore.spec.source.emplace().backup_ref = api::LocalRef{"monday"};
-  input.cluster.emplace().meta.name = "a";
-  Serve(*input.cluster, "cafe");
-  input.source = {"", "EtcdBackup monday", "s", 40, {}, false};
-  input.source.path = "a/monday";
-  input.source.content_hash = "815";
-  input.volumes = {{"cafe", 3}, {"beef", 3}};
-  input.cluster->status.voters = 3;
-  input.restore.status.test_restore = {"a/monday", "", input.now, "a"};
-  return input;
-}
 
 struct Row {
   const char* name;
@@ -129,6 +78,19 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
          i.restore.spec.undo = true;
        },
        kFailed, restore::RestoreAction::kNone, "have no quorum (1 of 3)"},
+      {"the backup never starts",
+       [](restore::RestoreInput& i) {
+         BackUp(i, api::BackupPhase::kPending);
+         i.safety->meta.created = i.now - model::kRestoreFailsAfter;
+       },
+       kFailed, restore::RestoreAction::kNone, "nothing was changed"},
+      {"the pod that writes the keys never starts",
+       [](restore::RestoreInput& i) {
+         i.restore.spec.mode = api::RestoreMode::kKeys;
+         i.restore.status.phase = kRestoring;
+         i.job = backup_plan::JobRunning{false, "no node", i.now - model::kRestoreFailsAfter};
+       },
+       kFailed, restore::RestoreAction::kDeletePod, "no node"},
       {"the backup failed", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kFailed); },
        kFailed, restore::RestoreAction::kNone, "nothing was changed"},
       {"the backup is complete",
@@ -546,76 +508,6 @@ TEST_F(TestRestoreTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
   EXPECT_EQ(restore::DecideRestore(input_).action, restore::RestoreAction::kCreatePod);
   input_.restore.meta.annotations[std::string(api::kAnnotationTotalLoss)] = "u";
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
-}
-
-TEST(RestoreRecordTest, AnOrderRunsOnceAndRestoredRevisionsExceedAllThatClientsHaveSeen) {
-  restore::RestoreInput input = Begin();
-  std::int64_t floor = 0;
-  for (const char* uid : {"r1", "r2", "r3"}) {
-    ExecuteOrder(input, uid);
-    EXPECT_FALSE(model::BeginRestore(*input.cluster, uid, input.now).ok());
-    IssueOrder(input, uid);
-    EXPECT_FALSE(model::HistoryOf(*input.cluster).order) << "it was already executed";
-    const model::LastRestore last_restore = model::HistoryOf(*input.cluster).last_restore;
-    EXPECT_GT(last_restore.floor, 2 * floor);
-    floor = last_restore.floor;
-    EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "the status still has the old id";
-    input.cluster->meta.annotations[std::string(api::kAnnotationClusterId)] =
-        last_restore.past.back();
-    EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "an old manifest brought it back";
-    Serve(*input.cluster, std::string("id-of-") + uid);
-  }
-  EXPECT_EQ(model::HistoryOf(*input.cluster).last_restore.past,
-            (std::vector<std::string>{"cafe", "id-of-r1", "id-of-r2"}));
-}
-
-// Restores the data of `source_revision` in a cluster whose backups show `newest`. Returns the
-// revision at which the restored cluster starts.
-std::int64_t RestoreRevision(restore::RestoreInput& input, const std::string& uid,
-                             std::int64_t source_revision, std::int64_t newest) {
-  model::Order(*input.cluster,
-               {uid, uid, input.restore.spec.source, newest, "", "a/monday", source_revision});
-  model::Apply(*input.cluster, model::BeginRestore(*input.cluster, uid, input.now).value());
-  Serve(*input.cluster, "id-of-" + uid);
-  return source_revision + model::RevisionBumpOf(model::HistoryOf(*input.cluster).last_restore);
-}
-
-// Revisions used to double with each restore, so the 34th one overflowed.
-TEST(RestoreRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
-  for (const bool has_backups : {true, false}) {
-    restore::RestoreInput input = Begin();
-    std::int64_t newest = 90;  // that a client has seen
-    for (std::int64_t i = 1; i <= 100; ++i) {
-      const std::string uid = "r" + std::to_string(i);
-      const std::int64_t start = RestoreRevision(input, uid, newest - 5, has_backups ? newest : 0);
-      ASSERT_GT(start, newest) << uid;
-      ASSERT_LT(start, (2 * i + 1) * model::kRevisionBumpMin) << uid;
-      newest = start + 1000;
-      if (i % 2 != 0) continue;
-      model::Order(*input.cluster, {"undo-" + uid, "undo", std::nullopt});
-      model::Apply(*input.cluster,
-                   model::BeginRestore(*input.cluster, "undo-" + uid, input.now).value());
-    }
-  }
-}
-
-TEST(RestoreRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
-  restore::RestoreInput input = Begin();
-  const std::int64_t foreign = 50 * model::kRevisionBumpMin;
-  const std::int64_t start = RestoreRevision(input, "r1", foreign, 90);
-  EXPECT_EQ(start, foreign + model::kRevisionBumpMin);
-  EXPECT_GT(RestoreRevision(input, "r2", 40, 90), start);
-}
-
-// It has no backup yet, so nothing shows which revisions its clients have seen.
-TEST(RestoreRecordTest, ABootstrappedClusterIsRestoredAboveItsFirstBump) {
-  restore::RestoreInput input = Begin();
-  ExecuteOrder(input, "r1");
-  const std::int64_t first = model::HistoryOf(*input.cluster).last_restore.floor;
-  input = Begin();
-  input.cluster->spec.bootstrap.emplace().restore.emplace();
-  ExecuteOrder(input, "r1");
-  EXPECT_GT(model::HistoryOf(*input.cluster).last_restore.floor, 2 * first);
 }
 
 }  // namespace

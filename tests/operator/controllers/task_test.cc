@@ -204,7 +204,7 @@ TEST_F(TaskTest, ATaskWaitsForItsApprovalWithoutADeadlineAndHoldsUpNoOther) {
   EXPECT_THAT(kube::Text(Task("careful"), "/status/plan"),
               HasSubstr("will be restarted one at a time"));
   EXPECT_THAT(Message("careful"),
-              HasSubstr("annotate --overwrite etcdtask careful quorate.dev/approve=a"));
+              HasSubstr("approve etcdtask/careful, or annotate it with quorate.dev/approve=a"));
   Put("other", {{"defragment", Json::object()}});
   EXPECT_THAT(Run("other"), StartsWith("Succeeded"));
   cluster_.clock.Advance(std::chrono::hours(30));

@@ -202,7 +202,7 @@ TEST(StatusTest, ALostQuorumIsDegradedAndNamesTheMemberThatStillHasTheData) {
   EXPECT_EQ(StatusOf(status, "Stalled"), "True") << "it does not come back by itself";
   EXPECT_EQ(status.message.find("members to restart"), std::string::npos) << status.message;
   EXPECT_NE(status.message.find("troubleshoot/quorum-loss.md"), std::string::npos);
-  EXPECT_NE(status.message.find("be recovered from " + world.names[2]), std::string::npos)
+  EXPECT_NE(status.message.find("Recover from " + world.names[2]), std::string::npos)
       << status.message;
 }
 
