@@ -2,27 +2,24 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 )
 
-const (
-	approveAnnotation = "quorate.dev/approve"
-	updateAnnotation  = "quorate.dev/update"
-	recoverAnnotation = "quorate.dev/recover"
-)
+const approveAnnotation = "quorate.dev/approve"
 
-// approval is something that the operator does only after a user has set an annotation.
+// approval is the choices of one object. The operator carries one out when the annotation has its ID.
 type approval struct {
-	subject, plan     string
-	resource          resource
-	target            object
-	clusterName       string
-	annotation, value string // without a value, the user must choose a backup
+	resource                resource
+	target                  object
+	clusterName, annotation string
+	choices                 []choice // never empty
+	keys                    []string // the first keys that a key restore changes
 }
 
 // reference returns a name such as "etcdrestore/monday".
@@ -31,51 +28,31 @@ func (a approval) reference() string {
 }
 
 func (a approval) command(namespace string) string {
-	command := "kubectl quorate -n " + namespace + " approve " + a.reference()
-	if a.value == "" {
-		command += " --backup BACKUP"
-	}
-	return command
+	return "kubectl quorate -n " + namespace + " approve " + a.reference()
 }
 
-// Operators before 0.3.0 have the ID only in a message.
-var legacyUpdateID = regexp.MustCompile(regexp.QuoteMeta(updateAnnotation) + `=([0-9a-f]+)`)
+func (a approval) isWaiting() bool { return !a.choices[0].isOffer() }
 
-func updateApproval(c *cluster) *approval {
-	waits := c.Status.Conditions.find("UpdateWaits")
-	if waits == nil {
-		return nil
-	}
-	id := c.Status.Update.AwaitedApproval
-	if match := legacyUpdateID.FindStringSubmatch(waits.Message); id == "" && match != nil {
-		id = match[1]
-	}
-	if id == "" {
-		return nil
-	}
-	return &approval{"a rolling update", waits.Message, clusters, c.object, c.Metadata.Name, updateAnnotation, id}
+func (c *cluster) approval(annotation string, choices ...choice) *approval {
+	return &approval{clusters, c.object, c.Metadata.Name, annotation, choices, nil}
 }
 
-// clusterApproval prefers a recovery, because no update runs without a quorum.
 func clusterApproval(c *cluster) *approval {
-	name := c.Metadata.Name
-	switch c.Status.Plan.WaitReason {
-	case "RecoveryApproval":
-		return &approval{"a quorum recovery", c.Status.Message, clusters, c.object, name, recoverAnnotation,
-			string(c.Metadata.UID)}
-	case "RestoreApproval":
-		return &approval{"a restore after total data loss", c.Status.Message, clusters, c.object, name,
-			recoverAnnotation, ""}
+	if len(c.Status.Choices) == 0 {
+		return olderClusterApproval(c)
 	}
-	return updateApproval(c)
+	return c.approval(approveAnnotation, c.Status.Choices...)
 }
 
-func restoreApproval(r *restore) approval {
-	value := r.Status.PlanID
-	if value == "" { // operators before 0.3.0
-		value = r.Spec.ClusterRef.Name
+func restoreApproval(r *restore) *approval {
+	choices := r.Status.Choices
+	if len(choices) == 0 {
+		choices = olderRestoreChoices(r)
 	}
-	return approval{"a restore", r.Status.Plan, restores, r.object, r.Spec.ClusterRef.Name, approveAnnotation, value}
+	if len(choices) == 0 {
+		return nil
+	}
+	return &approval{restores, r.object, r.Spec.ClusterRef.Name, approveAnnotation, choices, r.Status.Keys.Names}
 }
 
 // findApprovals returns what is waiting in the namespace. name selects a cluster with its restores and tasks, or one
@@ -96,8 +73,8 @@ func findApprovals(ctx context.Context, c *client, name string) ([]approval, err
 		return nil, err
 	}
 	for _, one := range allRestores {
-		if one.Status.Phase == "AwaitingApproval" {
-			all = append(all, restoreApproval(&one))
+		if found := restoreApproval(&one); found != nil {
+			all = append(all, *found)
 		}
 	}
 	allTasks, err := list[task](ctx, c, tasks, "")
@@ -106,7 +83,8 @@ func findApprovals(ctx context.Context, c *client, name string) ([]approval, err
 	}
 	for _, one := range allTasks {
 		if of := one.Spec.ClusterRef.Name; one.Status.Phase == "AwaitingApproval" {
-			all = append(all, approval{"a task", one.Status.Plan, tasks, one.object, of, approveAnnotation, of})
+			plan := choice{ID: of, Action: "Task", Description: one.Status.Plan}
+			all = append(all, approval{tasks, one.object, of, approveAnnotation, []choice{plan}, nil})
 		}
 	}
 	var selected []approval
@@ -119,14 +97,36 @@ func findApprovals(ctx context.Context, c *client, name string) ([]approval, err
 	return selected, nil
 }
 
+// awaitApprovals gives a cluster that is down the minute in which the operator asks its backup stores for the choices.
+func (s *session) awaitApprovals(ctx context.Context, c *client, name string) (found []approval, err error) {
+	const looksMax = 70
+	for looks := 0; ; looks++ {
+		found, err = findApprovals(ctx, c, name)
+		if err != nil || name == "" || looks == looksMax || len(found) > 0 {
+			return found, err
+		}
+		if looks == 0 {
+			// The name may be that of another kind.
+			down, err := get[cluster](ctx, c, clusters, strings.TrimPrefix(name, "etcdcluster/"))
+			if err != nil || !down.Status.Conditions.isTrue("Stalled") || down.Status.Conditions.isTrue("Available") {
+				return found, nil
+			}
+			fmt.Fprintln(s.err, "Waiting a minute for choices. "+printable(down.Status.Message))
+		}
+		if !sleep(ctx, pollInterval) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
 func approveCommand(s *session) *cobra.Command {
 	var yes bool
-	var backupName string
+	var id, backupName string
 	var options waitOptions
 	cmd := &cobra.Command{
 		Use:   "approve [CLUSTER | KIND/NAME]",
-		Short: "Show the plan of a waiting update, restore, recovery or task, and approve it",
-		Long: "Shows the plan of a waiting update, restore, recovery or task, asks, and approves exactly that plan.\n" +
+		Short: "Show the choices for a waiting update, restore, recovery or task, and approve one",
+		Long: "Shows the choices for a waiting update, restore, recovery or task, asks, and approves one by its ID.\n" +
 			"Without an argument, it lists what is waiting in the namespace.",
 		Args: arguments(0, 1),
 		ValidArgsFunction: s.completeWith(func(ctx context.Context, c *client, _ []string) (names []string, err error) {
@@ -138,15 +138,19 @@ func approveCommand(s *session) *cobra.Command {
 		}),
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "Do not ask")
-	cmd.Flags().StringVar(&backupName, "backup", "", "After a total data loss: the EtcdBackup to restore, or latest")
-	completeFlag(cmd, "backup", s.completeNames(backups))
+	cmd.Flags().StringVar(&id, "choice", "", "The ID of the choice to approve (default: the first, which loses the least)")
+	bindBackupFlag(cmd, &backupName)
 	options.bind(cmd.Flags())
 	cmd.RunE = s.action(func(ctx context.Context, c *client, args []string) error {
 		name := strings.Join(args, "")
-		found, err := findApprovals(ctx, c, name)
+		if name == "" && id != "" {
+			return errors.New("--choice needs the name of the cluster")
+		}
+		found, err := s.awaitApprovals(ctx, c, name)
 		if err != nil {
 			return err
 		}
+		found = narrowApprovals(found, name, id)
 		switch {
 		case len(found) == 0 && name == "":
 			fmt.Fprintf(s.out, "Nothing is waiting for approval in namespace %s.\n", c.namespace)
@@ -160,71 +164,120 @@ func approveCommand(s *session) *cobra.Command {
 			listApprovals(s, c, found)
 			return fmt.Errorf("several approvals of %s are waiting; choose one of the commands above", name)
 		}
-		chosen := found[0]
-		if (chosen.value == "") != (backupName != "") {
-			if backupName != "" {
-				return fmt.Errorf("--backup applies only after a total data loss, but %s is waiting", chosen.subject)
-			}
-			return fmt.Errorf("%s\nchoose the backup: %s", chosen.plan, chosen.command(c.namespace))
+		a := found[0]
+		chosen, err := a.choose(id, yes, c.namespace)
+		hint := "to approve it: " + a.command(c.namespace) + " --yes --choice " + chosen.ID
+		if backupName != "" {
+			chosen, err = chooseBackup(&a, backupName)
+			hint = "to approve it, add --yes"
 		}
-		hint := "to approve it: " + chosen.command(c.namespace) + " --yes"
-		chosen.value += backupName
-		return s.approve(ctx, c, chosen, yes, hint, options)
+		if len(a.choices) > 1 || err != nil {
+			writeChoices(s.out, a.choices)
+			fmt.Fprintln(s.out)
+		}
+		if err != nil {
+			return err
+		}
+		return s.approve(ctx, c, a, chosen, yes, hint, options)
 	})
 	return cmd
+}
+
+// narrowApprovals keeps the objects that have the choice or, without an ID, those that wait. If the named cluster has
+// none, the user is shown what it does have.
+func narrowApprovals(all []approval, name, id string) []approval {
+	kept := slices.DeleteFunc(slices.Clone(all), func(one approval) bool {
+		if id != "" {
+			return findChoice(one.choices, id) == nil
+		}
+		return !one.isWaiting()
+	})
+	if len(kept) == 0 && name != "" {
+		return all
+	}
+	return kept
+}
+
+func (a approval) choose(id string, yes bool, namespace string) (choice, error) {
+	first := a.choices[0]
+	command := a.command(namespace) + " --choice " + first.ID
+	switch named := findChoice(a.choices, id); {
+	case named != nil:
+		return *named, nil
+	case id != "":
+		return choice{}, fmt.Errorf("%s has no choice %s; an ID changes when its plan does", a.reference(), id)
+	case first.isOffer():
+		return choice{}, fmt.Errorf("nothing of %s is waiting for approval; for %s, run: %s", a.clusterName, first.subject(), command)
+	case yes && first.Warning != "":
+		return choice{}, fmt.Errorf("the first choice has a warning; to approve it anyway: %s --yes", command)
+	}
+	return first, nil
 }
 
 func listApprovals(s *session, c *client, all []approval) {
 	rows := newTable(s.out, "CLUSTER", "WAITING", "COMMAND")
 	for _, one := range all {
-		rows.row(one.clusterName, one.subject, one.command(c.namespace))
+		rows.row(one.clusterName, one.choices[0].subject(), one.command(c.namespace))
 	}
 	rows.flush()
 }
 
-func (s *session) approve(ctx context.Context, c *client, a approval, yes bool, hint string, options waitOptions) error {
-	fmt.Fprintln(s.out, printable(a.plan))
-	if err := s.confirm(ctx, yes, fmt.Sprintf("Approve %s of %s?", a.subject, a.clusterName), hint); err != nil {
+func (s *session) approve(ctx context.Context, c *client, a approval, chosen choice, yes bool, hint string, options waitOptions) error {
+	fmt.Fprintln(s.out, printable(chosen.Description))
+	for _, key := range a.keys {
+		fmt.Fprintln(s.out, "  "+printable(key))
+	}
+	if chosen.Warning != "" {
+		fmt.Fprintln(s.out, "Warning: "+printable(chosen.Warning))
+	}
+	if err := s.confirm(ctx, yes, fmt.Sprintf("Approve %s of %s?", chosen.subject(), a.clusterName), hint); err != nil {
 		return err
 	}
-	if err := c.annotate(ctx, a.resource, a.target, a.annotation, a.value); err != nil {
+	if err := c.annotate(ctx, a.resource, a.target, map[string]any{a.annotation: chosen.ID}); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.out, "%s approved\n", a.reference())
 	if !options.wait {
 		return nil
 	}
-	return s.followApproved(ctx, c, a, options.timeout)
+	return s.followApproved(ctx, c, a, chosen, options.timeout)
 }
 
-func (s *session) followApproved(ctx context.Context, c *client, a approval, timeout time.Duration) error {
+func (s *session) followApproved(ctx context.Context, c *client, a approval, chosen choice, timeout time.Duration) error {
 	switch a.resource {
 	case tasks:
 		return s.followTask(ctx, c, a.target.Metadata.Name, timeout)
 	case restores:
-		if err := s.followRestore(ctx, c, a.target.Metadata.Name, "Completed", timeout); err != nil {
+		done, err := s.followRestore(ctx, c, a.target.Metadata.Name, chosen.ID, timeout)
+		if err != nil || done.Spec.Mode == "Keys" {
 			return err
 		}
+		return s.followCluster(ctx, c, a.clusterName, timeout, readiness)
 	}
-	return s.followCluster(ctx, c, a.clusterName, timeout)
+	return s.followCluster(ctx, c, a.clusterName, timeout, func(found *cluster) progress { return a.progressOf(chosen, found) })
 }
 
-func updateCommand(s *session) *cobra.Command {
-	return &cobra.Command{
-		Use:               "update CLUSTER",
-		Short:             "Approve the waiting rolling update, without asking or waiting",
-		Args:              arguments(1, 1),
-		ValidArgsFunction: s.completeFirst(clusters),
-		RunE: s.action(func(ctx context.Context, c *client, args []string) error {
-			found, err := get[cluster](ctx, c, clusters, args[0])
-			if err != nil {
-				return err
-			}
-			waiting := updateApproval(found)
-			if waiting == nil {
-				return fmt.Errorf("no update of %s is waiting for approval", args[0])
-			}
-			return s.approve(ctx, c, *waiting, true, "", waitOptions{})
-		}),
+// progressOf follows an approved choice of a cluster. New choices in its place mean that it has lapsed or failed.
+func (a approval) progressOf(chosen choice, c *cluster) progress {
+	status := c.Status
+	if findChoice(status.Choices, chosen.ID) != nil {
+		return progress{text: "waiting for the operator"}
 	}
+	for _, one := range status.Choices {
+		replaces := one.followsLoss() || (one.Action == "Update" && chosen.Action == "Update")
+		if replaces && findChoice(a.choices, one.ID) == nil {
+			return progress{err: fmt.Errorf("the approved plan has changed or failed (%s); to choose again: %s",
+				clusterProgress(c), a.command(c.Metadata.Namespace))}
+		}
+	}
+	// These two start from a cluster that is Ready.
+	current := readiness(c)
+	switch chosen.Action {
+	case "Update":
+		current.done = current.done && status.Update.AwaitedApproval == "" &&
+			(status.Operation == nil || status.Operation.Type != "Update")
+	case "UndoRecovery":
+		current.done = current.done && c.Metadata.Annotations[a.annotation] != chosen.ID
+	}
+	return current
 }

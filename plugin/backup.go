@@ -31,6 +31,14 @@ func chooseStore(ctx context.Context, c *client, name string) (*store, error) {
 		strings.Join(names, ", "))
 }
 
+// chooseStoreOf prefers the store of the cluster's archive. existing is nil if the cluster is gone.
+func chooseStoreOf(ctx context.Context, c *client, existing *cluster, name string) (*store, error) {
+	if name == "" && existing != nil && existing.Spec.Archive != nil {
+		name = existing.Spec.Archive.StoreRef.Name
+	}
+	return chooseStore(ctx, c, name)
+}
+
 func bindStoreFlag(s *session, cmd *cobra.Command, name *string) {
 	cmd.Flags().StringVar(name, "store", "", "The EtcdBackupStore (default: the only one in the namespace)")
 	completeFlag(cmd, "store", s.completeNames(stores))

@@ -32,6 +32,8 @@ var (
 	schedules  = quorateResource("etcdbackupschedules")
 	restores   = quorateResource("etcdrestores")
 	tasks      = quorateResource("etcdtasks")
+	users      = quorateResource("etcdusers")
+	roles      = quorateResource("etcdroles")
 	pods       = resource{prefix: "/api/v1", plural: "pods"}
 	secrets    = resource{prefix: "/api/v1", plural: "secrets"}
 	events     = resource{prefix: "/api/v1", plural: "events"}
@@ -116,11 +118,21 @@ func list[T any](ctx context.Context, c *client, r resource, selector string) ([
 
 // create returns the name of the new object. Unknown fields are errors, so that an older CRD cannot drop a setting.
 func (c *client) create(ctx context.Context, r resource, manifest map[string]any) (string, error) {
+	return post(ctx, c.request("POST", r), manifest)
+}
+
+// checkCreate returns the error that create would return.
+func (c *client) checkCreate(ctx context.Context, r resource, manifest map[string]any) error {
+	_, err := post(ctx, c.request("POST", r).Param("dryRun", "All"), manifest)
+	return err
+}
+
+func post(ctx context.Context, request *rest.Request, manifest map[string]any) (string, error) {
 	body, err := json.Marshal(manifest)
 	if err != nil {
 		return "", err
 	}
-	created, err := decode[object](ctx, c.request("POST", r).Param("fieldValidation", "Strict").
+	created, err := decode[object](ctx, request.Param("fieldValidation", "Strict").
 		SetHeader("Content-Type", "application/json").Body(body))
 	if err != nil {
 		return "", err
@@ -128,10 +140,10 @@ func (c *client) create(ctx context.Context, r resource, manifest map[string]any
 	return created.Metadata.Name, nil
 }
 
-// annotate sets an annotation, or removes it if value is nil. It fails if the object has been replaced by another.
-func (c *client) annotate(ctx context.Context, r resource, target object, key string, value any) error {
+// annotate sets annotations, and removes those whose value is nil. It fails if the object has been replaced by another.
+func (c *client) annotate(ctx context.Context, r resource, target object, values map[string]any) error {
 	body, err := json.Marshal(map[string]any{"metadata": map[string]any{
-		"uid": target.Metadata.UID, "annotations": map[string]any{key: value}}})
+		"uid": target.Metadata.UID, "annotations": values}})
 	if err != nil {
 		return err
 	}

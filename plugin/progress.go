@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -112,14 +113,22 @@ func (s *session) repeat(ctx context.Context, interval time.Duration, render fun
 	}
 }
 
+// clusterProgress leaves out the part of the message that repeats the choices.
 func clusterProgress(c *cluster) string {
+	if status := c.Status; len(status.Choices) > 0 && status.Choices[0].followsLoss() {
+		return joinNonEmpty(": ", status.Summary, status.Plan.Reason)
+	}
 	return cmp.Or(c.Status.Message, c.Status.Summary)
 }
 
-// followCluster waits until the cluster is Ready. The operator may take a moment to clear a Stalled condition that an
+func readiness(c *cluster) progress {
+	return progress{text: clusterProgress(c), done: c.Status.Conditions.isTrue("Ready")}
+}
+
+// followCluster waits until judge is satisfied. The operator may take a moment to clear a Stalled condition that an
 // approval has just resolved, so only one that lasts ends the wait.
-func (s *session) followCluster(ctx context.Context, c *client, name string, timeout time.Duration) error {
-	const stallLimit = 30
+func (s *session) followCluster(ctx context.Context, c *client, name string, timeout time.Duration, judge func(*cluster) progress) error {
+	const stallLimit = 60
 	stalledLooks := 0
 	return s.follow(ctx, timeout, "EtcdCluster "+name, func() (progress, error) {
 		found, err := get[cluster](ctx, c, clusters, name)
@@ -135,9 +144,7 @@ func (s *session) followCluster(ctx context.Context, c *client, name string, tim
 		} else if stalledLooks > stallLimit {
 			return progress{err: errors.New("EtcdCluster " + name + " needs you to act: " + status.Message)}, nil
 		}
-		done := status.Conditions.isTrue("Ready") && status.Update.AwaitedApproval == "" &&
-			(status.Operation == nil || status.Operation.Type != "Update")
-		return progress{text: clusterProgress(found), done: done}, nil
+		return judge(found), nil
 	})
 }
 
@@ -169,20 +176,31 @@ func (s *session) followTask(ctx context.Context, c *client, name string, timeou
 	})
 }
 
-// followRestore waits until the restore has reached the phase, or has completed.
-func (s *session) followRestore(ctx context.Context, c *client, name, phase string, timeout time.Duration) error {
-	return s.follow(ctx, timeout, "EtcdRestore "+name, func() (progress, error) {
-		found, err := get[restore](ctx, c, restores, name)
-		if err != nil {
+// restoreProgress is for a restore that does not wait for the user. One that queues behind another keeps its phase.
+func restoreProgress(r *restore) string {
+	phase := strings.Replace(r.Status.Phase, "AwaitingApproval", "Approved", 1)
+	return joinNonEmpty(": ", phase, strings.TrimPrefix(r.Status.Message, phase+": "))
+}
+
+// followRestore waits until the restore has completed or, if no plan is approved yet, until it has one.
+func (s *session) followRestore(ctx context.Context, c *client, name, approvedID string, timeout time.Duration) (*restore, error) {
+	var found *restore
+	err := s.follow(ctx, timeout, "EtcdRestore "+name, func() (_ progress, err error) {
+		if found, err = get[restore](ctx, c, restores, name); err != nil {
 			return progress{}, err
 		}
-		status := found.Status
-		switch status.Phase {
-		case "Failed":
+		switch status, waiting := found.Status, restoreApproval(found); {
+		case status.Phase == "Failed":
 			return progress{err: fmt.Errorf("EtcdRestore %s failed: %s", name, status.Message)}, nil
-		case "AwaitingApproval": // the caller shows the plan
-			return progress{done: phase == status.Phase}, nil
+		case found.reason() == "Blocked":
+			return progress{err: fmt.Errorf("EtcdRestore %s is blocked: %s. It will then wait for approval", name, status.Message)}, nil
+		case waiting == nil:
+			return progress{text: restoreProgress(found), done: status.Phase == "Completed"}, nil
+		case approvedID != "" && waiting.choices[0].ID != approvedID:
+			return progress{err: fmt.Errorf("the plan has changed, so the approval has lapsed; to see the new one: %s",
+				waiting.command(c.namespace))}, nil
 		}
-		return progress{text: joinNonEmpty(": ", status.Phase, status.Message), done: status.Phase == "Completed"}, nil
+		return progress{done: approvedID == ""}, nil
 	})
+	return found, err
 }

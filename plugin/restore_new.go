@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"strings"
+	"time"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -15,6 +17,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
+
+// The users and roles that the operator has deleted. It deletes them again if the restored data has them.
+const accountsAnnotation = "quorate.dev/accounts"
 
 // restoreNew creates a cluster from the data of the cluster `from`. existing is that cluster, or nil if it is gone.
 func (s *session) restoreNew(ctx context.Context, c *client, from string, existing *cluster, o restoreOptions) error {
@@ -39,29 +44,122 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	if err != nil {
 		return err
 	}
+	plan := &rebuild{cluster: manifest}
 	if manifest == nil {
-		manifest = defaultCluster(source)
+		if plan, err = s.planRebuild(ctx, c, name, source, o); err != nil {
+			return err
+		}
 	}
-	manifest.SetName(name)
-	manifest.SetNamespace(c.namespace)
-	if err := setBootstrap(manifest, source); err != nil {
+	plan.cluster.SetName(name)
+	if existing != nil && existing.Metadata.Annotations[accountsAnnotation] != "" {
+		annotations := map[string]string{}
+		maps.Copy(annotations, plan.cluster.GetAnnotations())
+		annotations[accountsAnnotation] = existing.Metadata.Annotations[accountsAnnotation]
+		plan.cluster.SetAnnotations(annotations)
+	}
+	if err := setBootstrap(plan.cluster, source); err != nil {
 		return err
 	}
-	if o.dryRun {
-		return s.printManifest(manifest.Object)
+	if err := s.review(ctx, c, plan, source, o); err != nil || o.dryRun {
+		return err
 	}
-	if _, err := c.create(ctx, clusters, manifest.Object); err != nil {
+	for _, one := range plan.dependents {
+		if _, err := c.create(ctx, storedKinds[one.GetKind()], one.Object); err != nil {
+			return err
+		}
+		fmt.Fprintf(s.out, "%s/%s created\n", strings.ToLower(one.GetKind()), one.GetName())
+	}
+	if _, err := c.create(ctx, clusters, plan.cluster.Object); err != nil {
 		return err
 	}
 	fmt.Fprintf(s.out, "etcdcluster/%s created from %s\n", name, printable(source.description))
-	if enabled, _, _ := unstructured.NestedBool(manifest.Object, "spec", "auth", "enabled"); !enabled {
+	if enabled, _, _ := unstructured.NestedBool(plan.cluster.Object, "spec", "auth", "enabled"); !enabled && !plan.isStored {
 		fmt.Fprintf(s.err, "Users and the authentication setting are those of the last full backup. If the cluster had "+
 			"authentication, run:\n  %s\n", enableAuthCommand(c.namespace, name))
 	}
 	if !o.wait {
 		return nil
 	}
-	return s.followCluster(ctx, c, name, o.timeout)
+	return s.followCluster(ctx, c, name, o.timeout, readiness)
+}
+
+// readManifests takes the newest manifests even for an earlier state, so that a deleted user does not come back.
+func (s *session) readManifests(ctx context.Context, c *client, source restoreSource, timeout time.Duration) ([]map[string]any, error) {
+	if source.folder == "" {
+		return nil, nil
+	}
+	found := source.newest
+	if found == nil {
+		from, err := chooseStore(ctx, c, source.storeName)
+		if err != nil {
+			return nil, err
+		}
+		if found, err = s.resolve(ctx, c, from, source.folder, nil, timeout); err != nil {
+			return nil, err
+		}
+	}
+	if found.ManifestsProblem != "" {
+		return nil, errors.New(found.ManifestsProblem)
+	}
+	return found.Manifests.Items, nil
+}
+
+// planRebuild takes the manifests that are stored beside the source, or else the defaults.
+func (s *session) planRebuild(ctx context.Context, c *client, name string, source restoreSource, o restoreOptions) (*rebuild, error) {
+	note := "The cluster gets the defaults, because there is no terminal to ask on. To use the stored manifests, add --yes."
+	if s.usesStoredManifests(o) {
+		items, err := s.readManifests(ctx, c, source, o.timeout)
+		if err != nil && !errors.Is(err, errOlderOperator) {
+			return nil, fmt.Errorf("read the stored manifests: %w; to use your own, add -f", err)
+		}
+		if stored := moveManifests(items, name); stored != nil {
+			return stored, stored.fitInto(ctx, c, source.storeName)
+		}
+		note = "The store has no manifests for this backup, so the cluster gets the defaults. To use your own, add -f."
+	}
+	var whole catalog
+	if o.backupName == "" {
+		from, err := chooseStore(ctx, c, source.storeName)
+		if err != nil {
+			return nil, err
+		}
+		if whole, err = s.readCatalog(ctx, c, from, o.timeout); err != nil {
+			return nil, err
+		}
+	}
+	for _, one := range whole.below(cmp.Or(source.folder, o.path)).Backups {
+		source.sizeBytes = max(source.sizeBytes, one.SizeBytes)
+	}
+	return &rebuild{cluster: defaultCluster(cmp.Or(whole.version, version), source.sizeBytes), notes: []string{note}}, nil
+}
+
+// review asks about manifests that come from the store, once the API server has accepted all of them.
+func (s *session) review(ctx context.Context, c *client, plan *rebuild, source restoreSource, o restoreOptions) error {
+	for i, one := range plan.objects() {
+		one.SetNamespace(c.namespace)
+		if !plan.isStored && !o.dryRun {
+			continue
+		}
+		if i > 0 {
+			fmt.Fprintln(s.out, "---")
+		}
+		if err := s.printManifest(one.Object); err != nil {
+			return err
+		}
+	}
+	for _, note := range plan.notes {
+		fmt.Fprintln(s.err, printable(note))
+	}
+	if !plan.isStored || o.dryRun {
+		return nil
+	}
+	const hint = "nothing was created. To edit the manifests first, save the output of --dry-run"
+	for _, one := range plan.objects() {
+		if err := c.checkCreate(ctx, storedKinds[one.GetKind()], one.Object); err != nil {
+			return fmt.Errorf("%w; %s", err, hint)
+		}
+	}
+	return s.confirm(ctx, o.yes, "Create these objects, with the data of "+printable(source.description)+"?", hint)
 }
 
 func enableAuthCommand(namespace, name string) string {
@@ -83,13 +181,10 @@ func setBootstrap(manifest *unstructured.Unstructured, source restoreSource) err
 }
 
 // defaultCluster leaves room for the database to double.
-func defaultCluster(source restoreSource) *unstructured.Unstructured {
+func defaultCluster(version string, sizeBytes int64) *unstructured.Unstructured {
 	const gib = 1 << 30
 	spec := map[string]any{"version": version}
-	if source.operatorVersion != "" {
-		spec["version"] = source.operatorVersion
-	}
-	if size := (source.sizeBytes + gib - 1) / gib; size > 3 {
+	if size := (sizeBytes + gib - 1) / gib; size > 3 {
 		spec["storage"] = map[string]any{"size": fmt.Sprintf("%dGi", 3*size)}
 		spec["config"] = map[string]any{"quotaBackend": fmt.Sprintf("%dGi", 2*size)}
 	}
@@ -103,17 +198,29 @@ func copyCluster(ctx context.Context, c *client, name string) (*unstructured.Uns
 		return nil, err
 	}
 	spec := original.Spec
-	for _, field := range []string{"services", "connectionSecret", "archive", "deletion", "deletionProtection", "paused"} {
+	for _, field := range []string{"archive", "deletion", "deletionProtection"} {
 		delete(spec, field)
 	}
+	dropAddress(spec)
+	makeStartable(spec)
+	return &unstructured.Unstructured{Object: newManifest("EtcdCluster", name, "", spec)}, nil
+}
+
+// dropAddress is for a cluster with another name than the one that the spec was written for.
+func dropAddress(spec map[string]any) {
+	delete(spec, "services")
+	delete(spec, "connectionSecret")
 	if mode, _, _ := unstructured.NestedString(spec, "tls", "mode"); mode == "Secrets" {
 		delete(spec, "tls") // those certificates do not name the new cluster
 	}
+}
+
+func makeStartable(spec map[string]any) {
 	if replicas, _ := spec["replicas"].(float64); replicas == 0 {
 		delete(spec, "replicas")
 	}
+	delete(spec, "paused")
 	delete(spec, "bootstrap")
-	return &unstructured.Unstructured{Object: newManifest("EtcdCluster", name, "", spec)}, nil
 }
 
 // readClusterManifest returns the EtcdCluster with one of the two names from a file of YAML documents or JSON.
@@ -147,7 +254,9 @@ func withoutState(exported *unstructured.Unstructured) *unstructured.Unstructure
 		"apiVersion": exported.GetAPIVersion(), "kind": exported.GetKind(), "spec": exported.Object["spec"]}}
 	fresh.SetLabels(exported.GetLabels())
 	annotations := exported.GetAnnotations()
-	maps.DeleteFunc(annotations, func(key, _ string) bool { return strings.HasPrefix(key, "quorate.dev/") })
+	maps.DeleteFunc(annotations, func(key, _ string) bool {
+		return strings.HasPrefix(key, "quorate.dev/") && key != accountsAnnotation
+	})
 	fresh.SetAnnotations(annotations)
 	return fresh
 }

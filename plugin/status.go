@@ -76,7 +76,12 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 	// A user who may read only the cluster still gets its status.
 	pending, _ := findApprovals(ctx, c, name)
 	allSchedules, _ := list[schedule](ctx, c, schedules, "")
-	writeSummary(&out, found, pending, allSchedules, time.Now())
+	allRestores, _ := list[restore](ctx, c, restores, "")
+	writeSummary(&out, found, pending, allSchedules, allRestores, time.Now())
+	if len(found.Status.Choices) > 0 {
+		fmt.Fprintln(&out)
+		writeChoices(&out, found.Status.Choices)
+	}
 	fmt.Fprintln(&out)
 	live, denied := readLiveMembers(ctx, c, found)
 	writeMembers(&out, found, live)
@@ -90,7 +95,7 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 var routineConditions = []string{
 	"Ready", "Available", "Progressing", "Reconciling", "Degraded", "QuorumLost", "Stalled", "BackupHealthy"}
 
-func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []schedule, now time.Time) {
+func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []schedule, allRestores []restore, now time.Time) {
 	status := c.Status
 	lines := newTable(out)
 	line := func(label, text string) {
@@ -110,9 +115,20 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 		line("Operation", describeOperation(operation, now))
 	}
 	for _, one := range pending {
-		line("Approval", fmt.Sprintf("%s is waiting: %s", one.subject, one.command(c.Metadata.Namespace)))
+		if one.isWaiting() {
+			line("Approval", fmt.Sprintf("%s is waiting: %s", one.choices[0].subject(), one.command(c.Metadata.Namespace)))
+		}
+	}
+	for _, one := range allRestores {
+		finished := one.Status.Phase == "Completed" || one.Status.Phase == "Failed"
+		if one.Spec.ClusterRef.Name == c.Metadata.Name && !finished && restoreApproval(&one) == nil {
+			line("Restore", one.Metadata.Name+": "+restoreProgress(&one))
+		}
 	}
 	line("Last backup", describeLastBackup(status.Backup, now))
+	if b := status.Backup; b.RestoreSeconds > 0 && !b.LastVerifiedTime.IsZero() {
+		line("Restore time", fmt.Sprintf("%s, measured %s", time.Duration(b.RestoreSeconds)*time.Second, formatTime(b.LastVerifiedTime, now)))
+	}
 	line("Recovery window", describeRecoveryWindow(c, now))
 	line("Certificates", describeCertificates(c, now))
 	for _, condition := range status.Conditions {
@@ -166,6 +182,8 @@ func describeLastBackup(b clusterBackups, now time.Time) string {
 func describeRecoveryWindow(c *cluster, now time.Time) string {
 	b := c.Status.Backup
 	switch {
+	case !b.FirstRecoverableTime.IsZero() && b.ArchiveCurrent: // the end in the status is refreshed only now and then
+		return formatTime(b.FirstRecoverableTime, now) + " to now"
 	case !b.FirstRecoverableTime.IsZero() && !b.LatestRecoverableTime.IsZero():
 		return formatTime(b.FirstRecoverableTime, now) + " to " + formatTime(b.LatestRecoverableTime, now)
 	case c.Spec.Archive != nil:

@@ -115,6 +115,7 @@ func (b *bundle) addObjects(ctx context.Context, name string, r resource, select
 		unstructured.RemoveNestedField(one, "metadata", "managedFields")
 		if r == restores { // these list etcd keys
 			unstructured.RemoveNestedField(one, "status", "keys", "names")
+			unstructured.RemoveNestedField(one, "metadata", "annotations", queryAnnotation)
 			unstructured.RemoveNestedField(one, "metadata", "annotations", "quorate.dev/outcome")
 		}
 	}

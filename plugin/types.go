@@ -35,9 +35,19 @@ type clusterOperation struct {
 
 type clusterBackups struct {
 	LastSuccessfulName, LastVerifiedName                          string
-	LastSuccessfulRevision                                        int64
+	LastSuccessfulRevision, RestoreSeconds                        int64
+	ArchiveCurrent                                                bool
 	LastSuccessfulTime, LastVerifiedTime                          time.Time
 	FirstRecoverableTime, LatestRecoverableTime, LatestCopiedTime time.Time
+}
+
+// choice is one thing that the operator offers to do. It lists them with the least loss first.
+type choice struct {
+	ID, Action, Description, Warning, Member, Store string
+	Revision                                        int64
+	Time                                            time.Time
+	DiscardedRevisions                              *int64 // nil if it is unknown
+	Undoable                                        bool
 }
 
 type cluster struct {
@@ -52,7 +62,8 @@ type cluster struct {
 		ObservedGeneration                                         int64
 		ClusterID, Summary, Message, Ready, Leader, CurrentVersion string
 		Operation                                                  *clusterOperation
-		Plan                                                       struct{ WaitReason string }
+		Plan                                                       struct{ Reason, WaitReason string }
+		Choices                                                    []choice
 		Members                                                    []clusterMember
 		Endpoints                                                  struct{ Client, SecretName string }
 		Certificates                                               struct{ Expires, CAExpires time.Time }
@@ -60,6 +71,11 @@ type cluster struct {
 		Update                                                     struct{ AwaitedApproval string }
 		Conditions                                                 conditions
 	}
+}
+
+// folder is where the cluster writes in a store. Earlier clusters with its name have folders beside it.
+func (c *cluster) folder() string {
+	return c.Metadata.Namespace + "/" + c.Metadata.Name + "/" + string(c.Metadata.UID)
 }
 
 func (c *cluster) runsEtcd() bool { return c.Spec.Server == "Etcd" }
@@ -81,11 +97,23 @@ type backup struct {
 
 type restore struct {
 	object
-	Spec   struct{ ClusterRef reference }
+	Spec struct {
+		ClusterRef reference
+		Mode       string
+	}
 	Status struct {
 		Phase, Plan, PlanID, Message string
+		Choices                      []choice
+		Keys                         struct{ Names []string }
 		Conditions                   conditions
 	}
+}
+
+func (r *restore) reason() string {
+	if complete := r.Status.Conditions.find("Complete"); complete != nil {
+		return complete.Reason
+	}
+	return ""
 }
 
 type task struct {
@@ -101,7 +129,10 @@ type task struct {
 type store struct {
 	object
 	Spec   struct{ Encryption *struct{} }
-	Status struct{ Conditions conditions }
+	Status struct {
+		Query      struct{ ID, Refusal string }
+		Conditions conditions
+	}
 }
 
 type schedule struct {

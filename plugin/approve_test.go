@@ -1,0 +1,121 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	readyCluster = `status: {conditions: [{type: Ready, status: "True"}]}`
+	quorumLoss   = `status: {summary: QuorumLost, message: LONG, plan: {reason: two members are lost, waitReason: RestoreApproval}, choices: [
+  {id: plan-a, action: Restore, store: s, revision: 154, discardedRevisions: 0, description: Restore revision 154.},
+  {id: plan-b, action: Recover, member: c-1, revision: 35, discardedRevisions: 119}]}`
+	waitingUpdate = `status: {conditions: [{type: Ready, status: "True"}, {type: UpdateWaits, status: "True"}],
+  update: {awaitedApproval: ab12}, choices: [{id: ab12, action: Update, description: version 0.3.0 to 0.4.0}]}`
+	plannedRestore = `{spec: {clusterRef: {name: c}}, status: {phase: AwaitingApproval, choices: [{id: plan-r, action: Restore}]}}`
+)
+
+// After a quorum loss, approve printed that a restore loses the least, and then recovered from a stale member.
+func TestApproveTakesTheFirstChoiceUnlessAnotherIsNamed(t *testing.T) {
+	for flags, want := range map[string]string{"": "approve=plan-a", "--choice plan-b": "approve=plan-b", "--backup latest": "recover=latest"} {
+		api := newFakeAPI(t)
+		api.set("etcdclusters/c", quorumLoss)
+		api.run("approve c", 1, "--yes --choice plan-a")
+		api.run("approve c --yes --choice plan-old", 1, "has no choice plan-old")
+		api.then("etcdclusters/c", readyCluster)
+		api.run("approve c --yes "+flags, 0, "plan-a Restore s 154 - 0 no", "plan-b Recover c-1 35 - 119 no")
+		api.wrote("etcdclusters/c " + want)
+	}
+}
+
+func TestAnOlderOperatorsRecoveryIsNotTheDefaultIfARestoreLosesLess(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {plan: {waitReason: RecoveryApproval}, message: A restore loses the least}")
+	api.run("approve c --yes", 1, "--choice latest")
+	api.set("etcdclusters/c", "status: {plan: {waitReason: RecoveryApproval}}")
+	api.run("approve c --yes --wait=false", 0)
+	api.wrote("etcdclusters/c recover=u1")
+}
+
+func TestApproveWaitsWhileTheOperatorAsksTheStores(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", `status: {message: asking the stores, conditions: [{type: Stalled, status: "True"}]}`)
+	api.afterRead = func(key string) {
+		if key == "etcdclusters/c" {
+			api.set(key, quorumLoss)
+		}
+	}
+	api.run("approve c --yes --wait=false", 0, "asking the stores")
+	api.wrote("etcdclusters/c approve=plan-a")
+}
+
+func TestAWarningMustBeSeenOrTheChoiceNamed(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {choices: [{id: plan-a, action: Restore, warning: A key is missing.}]}")
+	api.run("approve c --yes", 1, "unknown", "A key is missing.", "--choice plan-a --yes")
+	api.wrote()
+	api.run("approve c --yes --choice plan-a --wait=false", 0)
+	api.typed = "y\n"
+	api.run("approve c --wait=false", 0, "Warning: A key is missing.", "[y/N]", "approved")
+}
+
+func TestTheUndoOfARecoveryIsNeverTheDefault(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {choices: [{id: plan-u, action: UndoRecovery}]}")
+	api.run("approve", 0, "Nothing is waiting")
+	api.run("approve c --yes", 1, "--choice plan-u")
+	api.set("etcdrestores/r", plannedRestore)
+	api.run("approve c --yes --wait=false", 0)
+	api.run("approve c --yes --wait=false --choice plan-u", 0)
+	api.wrote("etcdrestores/r approve=plan-r", "etcdclusters/c approve=plan-u")
+}
+
+func TestAnUpdateSaysWhatItChanges(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", waitingUpdate)
+	api.run("approve c --backup latest", 1, "applies only after a loss")
+	api.run("update c", 0)
+	api.then("etcdclusters/c", readyCluster)
+	api.run("approve c --yes", 0, "version 0.3.0 to 0.4.0")
+	api.wrote("etcdclusters/c update=ab12", "etcdclusters/c approve=ab12")
+}
+
+func TestWaitingEndsWhenAnApprovalLapses(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", quorumLoss)
+	api.then("etcdclusters/c", "status: {plan: {reason: a segment is damaged}, choices: [{id: plan-c, action: Restore}]}")
+	api.run("approve c --yes", 1, "a segment is damaged", "to choose again")
+	api.set("etcdrestores/r", plannedRestore)
+	api.then("etcdrestores/r", strings.Replace(plannedRestore, "plan-r", "plan-s", 1))
+	api.run("approve r --yes", 1, "the approval has lapsed")
+	api.then("etcdrestores/r", "status: {phase: Pending, message: it is being migrated, conditions: [{type: Complete, reason: Blocked}]}")
+	api.run("approve r --yes", 1, "is blocked: it is being migrated")
+}
+
+func TestARestoreDoesNotWaitForAnUnapprovedUpdate(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", waitingUpdate)
+	api.then("etcdrestores/c-restore-x", plannedRestore)
+	api.then("etcdrestores/c-restore-x", "status: {phase: Completed}")
+	api.run("restore c --undo --yes", 0, "Completed")
+}
+
+func TestAnApprovedRestoreSaysWhatItWaitsFor(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", readyCluster)
+	api.set("etcdrestores/q", `{spec: {clusterRef: {name: c}}, status: {phase: Restoring, message: "Restoring: 0 of 1"}}`)
+	api.set("etcdrestores/r", plannedRestore)
+	api.then("etcdrestores/r", "status: {phase: AwaitingApproval, message: waiting for EtcdRestore q}")
+	api.run("approve c --yes --timeout 1ms", 1, "Approved: waiting for EtcdRestore q")
+	api.run("status c", 0, "Restore: q: Restoring: 0 of 1", "Restore: r: Approved: waiting for")
+}
+
+func TestStatusHasTheFactsForADecision(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", quorumLoss)
+	api.run("status c", 0, "Status: QuorumLost: two members are lost Approval: a restore is waiting", "plan-a", "plan-b")
+	api.set("etcdclusters/c", `status: {conditions: [{type: BackupKeyMissing, status: "True", message: k1 was replaced}],
+  backup: {restoreSeconds: 75, lastVerifiedTime: &t "2020-01-01T00:00:00Z", archiveCurrent: true,
+    firstRecoverableTime: *t, latestRecoverableTime: *t}}`)
+	api.run("status c", 0, "Restore time: 1m15s", "ago) to now", "Warning: BackupKeyMissing: k1 was replaced")
+}
