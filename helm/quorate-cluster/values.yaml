@@ -44,8 +44,10 @@ backup:
   verification: Restore
   # Archive every change, for point-in-time recovery.
   archive: false
-  # A backup in the store to create the cluster from, without the writes archived after it. It is read only at creation.
-  # NAMESPACE/NAME/latest is the newest backup of any cluster that had this name; `kubectl quorate backups` lists all.
+  # Create the cluster from its newest state in the store, including the archive. It is read only at creation.
+  restoreNewest: false
+  # With restoreNewest, the folder NAMESPACE/NAME, if the cluster had another namespace or name. Without it, one backup
+  # or snapshot file to create the cluster from, without the writes archived after it.
   restoreFrom: ""
 
 # Any other fields of the EtcdCluster's spec. They take precedence over the values above.

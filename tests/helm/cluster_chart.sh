@@ -55,6 +55,14 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
   expect "a retention replaces the default" '{"keepLast":3}' \
     "$(query 'select(.kind == "EtcdBackupSchedule").spec.retention' <"$WORK/all.yaml")"
 
+  source_with() {
+    render orders "$CHART" --set "backup.existingStore=s,$1" | query 'select(.kind == "EtcdCluster").spec.bootstrap.restore | [.path, .newest]'
+  }
+  expect "the newest state" '["db/orders",true]' "$(source_with backup.restoreNewest=true)"
+  expect "that of another cluster" '["a/b",true]' "$(source_with backup.restoreNewest=true,backup.restoreFrom=a/b)"
+  expect "a backup alone" '["a/b/latest",null]' "$(source_with backup.restoreFrom=a/b/latest)"
+
+  rejects 'need backup.store' --set backup.restoreNewest=true
   rejects replicaCount --set replicaCount=3
   rejects 'root is reserved' --set users.root.root=true
   rejects schedule --set backup.schedule=nightly

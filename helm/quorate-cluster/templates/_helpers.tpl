@@ -20,8 +20,8 @@
 {{- include "quorate-cluster.name" $ }}
 {{- else if .existingStore }}
 {{- .existingStore }}
-{{- else if or .archive .restoreFrom }}
-{{- fail "backup.archive and backup.restoreFrom need backup.store or backup.existingStore" }}
+{{- else if or .archive .restoreNewest .restoreFrom }}
+{{- fail "backup.archive, backup.restoreNewest and backup.restoreFrom need backup.store or backup.existingStore" }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -53,8 +53,11 @@ annotations:
 {{- with .Values.resources }}{{ $_ := set $spec "resources" (deepCopy .) }}{{ end }}
 {{- with .Values.tls }}{{ $_ := set $spec "tls" (deepCopy .) }}{{ end }}
 {{- if .Values.backup.archive }}{{ $_ := set $spec "archive" (dict "storeRef" (dict "name" $store)) }}{{ end }}
-{{- with .Values.backup.restoreFrom }}
-{{- $_ := set $spec "bootstrap" (dict "restore" (dict "storeRef" (dict "name" $store) "path" .)) }}
+{{- if or .Values.backup.restoreNewest .Values.backup.restoreFrom }}
+{{- $folder := printf "%s/%s" .Release.Namespace (include "quorate-cluster.name" .) }}
+{{- $restore := dict "storeRef" (dict "name" $store) "path" (default $folder .Values.backup.restoreFrom) }}
+{{- if .Values.backup.restoreNewest }}{{ $_ := set $restore "newest" true }}{{ end }}
+{{- $_ := set $spec "bootstrap" (dict "restore" $restore) }}
 {{- end }}
 {{- $spec = mergeOverwrite $spec (deepCopy .Values.spec) }}
 {{- if and (eq ($spec.auth.clientCertificate | toString) "Optional") (not $spec.auth.enabled) }}

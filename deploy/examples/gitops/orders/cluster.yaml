@@ -9,3 +9,5 @@ spec:
   auth: {enabled: true}
   # Add this once the cluster has formed. After a prune, it then resumes on its volumes.
   # bootstrap: {adopt: true}
+  # If the volumes are lost too, re-create it with this instead.
+  # bootstrap: {adopt: true, restore: {storeRef: {name: offsite}, path: db/orders, newest: true}}
