@@ -113,6 +113,7 @@ nav:
       - Restore in place: backup/restore-in-place.md
       - Restore individual keys: backup/restore-keys.md
       - Timelines: backup/timelines.md
+      - backup/credentials.md
       - Velero: backup/velero.md
       - Backups with quoratectl: backup/quoratectl.md
   - Troubleshoot:
@@ -150,6 +151,7 @@ nav:
       - reference/conditions.md
       - reference/events.md
       - Annotations and labels: reference/annotations.md
+      - reference/older-forms.md
       - reference/helm-values.md
       - reference/cluster-chart-values.md
       - reference/operator-flags.md

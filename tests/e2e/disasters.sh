@@ -3,14 +3,15 @@
 . "$ROOT/tests/docs/blocks.sh"
 
 # follow PAGE [SED_OPTION...]: runs the kubectl commands of docs/PAGE.md in order. They are unchanged, except for the
-# namespace, the registry, and what the sed options replace.
+# namespace, the registry, --yes for the plugin's questions, and what the sed options replace.
 follow() {
   local page=$1 mark text begin=$SECONDS count=0
   shift
   while IFS=$'\t' read -r mark text <&3; do
     [ "$mark" = kubectl ] || continue
     count=$((count + 1))
-    text=$(tr '\001' '\n' <<<"$text" | sed -E -e "s/-n db\b/-n $NS/g; s|registry.example.com/|quorate.dev/|g" "$@")
+    text=$(tr '\001' '\n' <<<"$text" | sed -E -e "s/-n db\b/-n $NS/g; s|registry.example.com/|quorate.dev/|g" \
+      -e 's/^kubectl quorate -n [^ ]+ (approve|restore) .*/& --yes --timeout=20m/' "$@")
     printf '\n# %s.md\n%s\n' "$page" "$text" | tee -a "$LOGS/commands.txt" >"$LOGS/command.txt"
     (cd "$ROOT" && PATH=$PARTS:$QUORATE_BIN:$PATH bash -eu -c "$text") >"$LOGS/answer.txt" 2>&1 </dev/null || {
       cat "$LOGS/command.txt" "$LOGS/answer.txt" >&2
@@ -21,6 +22,10 @@ follow() {
   ((count > 0)) || fail "docs/$page.md has no commands"
   tell "docs/$page.md was followed ($((SECONDS - begin)) s)"
 }
+
+# offers CLUSTER FILTER: whether the jq filter holds for status.choices. `offered FILTER` then queries the same list.
+offers() { status_of "$1" '.status.choices // []' >"$LOGS/choices.json" && jq -e "$2" "$LOGS/choices.json"; }
+offered() { jq -r "$1" "$LOGS/choices.json"; }
 
 # damage POD: corrupts the member's WAL and kills the server, so that it reads the WAL again.
 damage() {

@@ -28,10 +28,10 @@ load_broken_release() {
   rm "$LOGS/broken.tar"
 }
 
-# run_suggested_command CLUSTER: runs the kubectl command in the cluster's status, unchanged.
+# run_suggested_command CLUSTER: runs the plugin's command in the cluster's status, without asking or waiting.
 run_suggested_command() {
   local command
-  command=$(status_of "$1" .status.plan.waitingFor | grep -o 'kubectl .*') || fail "the status of $1 names no command"
+  command=$(status_of "$1" .status.plan.waitingFor | grep -o 'kubectl [^,]*') || fail "the status of $1 names no command"
   tell "\$ $command"
-  PATH=$PARTS:$PATH bash -c "$command" >/dev/null || fail "the command was refused"
+  PATH=$PARTS:$QUORATE_BIN:$PATH bash -c "$command --yes --wait=false" >/dev/null || fail "the command was refused"
 }

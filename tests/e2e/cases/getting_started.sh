@@ -7,8 +7,9 @@ PAGE=$ROOT/docs/getting-started.md
 expect_equal "marks of the command blocks" "install kubectl" "$(blocks "$PAGE" | cut -f1 | sort -u | xargs)"
 blocks "$PAGE" | sed -n 's/^kubectl\t//p' | tr '\001' '\n' >"$LOGS/commands.sh"
 # The page uses the reader's default namespace.
-sed -i "1i kubectl() { command kubectl --namespace=$NS \"\$@\"; }" "$LOGS/commands.sh"
-KUBECONFIG=$KUBECONFIG PATH=$PARTS:$PATH bash -eu "$LOGS/commands.sh" </dev/null 2>&1 | tee "$LOGS/output.txt" ||
+sed -i -e "1i kubectl() { command kubectl --namespace=$NS \"\$@\"; }" \
+  -e "s/^kubectl quorate /command &--namespace=$NS /" "$LOGS/commands.sh"
+KUBECONFIG=$KUBECONFIG PATH=$PARTS:$QUORATE_BIN:$PATH bash -eu "$LOGS/commands.sh" </dev/null 2>&1 | tee "$LOGS/output.txt" ||
   fail "a command of docs/getting-started.md failed (above)"
 
 # Column widths and ages differ from run to run. The page mentions the warning that this Kubernetes of two nodes causes.

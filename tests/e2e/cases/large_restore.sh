@@ -36,8 +36,7 @@ keys=$(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count"
 destroy $(member_pods orders)
 kill $LOAD
 LOAD=""
-chosen() { status_of orders .status.message | grep 'you to choose a backup .*full from.*archive up to'; }
-wait_for "the status lists the backup" 180 chosen
+wait_for "the status offers a restore" 180 offers orders '.[0].action == "Restore"'
 follow troubleshoot/total-data-loss
 report_loss orders
 ((LOST_MS <= 15000)) || fail "writes of $LOST_MS ms are lost; 15000 are allowed with an archive"

@@ -1,6 +1,8 @@
 # Every command of the kubectl plugin, called through kubectl, on a cluster with authentication and an archive.
 # shellcheck shell=bash source=../s3.sh
 . "$HERE/s3.sh"
+# shellcheck source=../disasters.sh
+. "$HERE/disasters.sh"
 exec </dev/null
 root() { quorate etcdctl c --root "$@"; }
 value() { quorate etcdctl "$1" --root get key --print-value-only; }
@@ -11,6 +13,7 @@ tidy_up() { stop_followers; }
 start_minio
 apply_store store
 apply_cluster c 3 '{"auth": {"enabled": true}, "update": {"policy": "Manual"}, "archive": {"storeRef": {"name": "store"}, "interval": "1s"}}'
+sed 's/name: orders/name: c/' "$ROOT/deploy/examples/gitops/orders/access.yaml" | kn apply -f - >/dev/null
 wait_ready c 3 120
 
 tell "--- etcdctl, top and completion"
@@ -34,7 +37,7 @@ root put key third >/dev/null
 is_archived() { quorate backups c -o json | tee "$LOGS/catalog.json" | jq -e --argjson last $((second + 1)) '.ranges[-1].lastRevision >= $last'; }
 wait_for "the archive has the last write" 60 is_archived
 expect_match "backups" "^$NS/c/.* first$" "$(quorate backups)"
-has_window() { quorate status c | tee "$LOGS/status.txt" | grep -E '^Recovery window: +20.* to 20'; }
+has_window() { quorate status c | tee "$LOGS/status.txt" | grep -E '^Recovery window: +20.* to now'; }
 wait_for "status shows the recovery window" 90 has_window
 cat "$LOGS/status.txt"
 for line in '^Members: +3/3 ready, leader c-' '^Certificates: +SelfSigned, valid until' '^Last backup: .*revision' \
@@ -67,7 +70,7 @@ tell "--- restore into a copy, and in place"
 scale c 1
 wait_ready c 1 120
 refuses "a restore without a source" 'name what to restore' quorate restore c
-refuses "a revision beyond the archive" 'does not cover' quorate restore c --revision 999999
+refuses "a revision beyond the archive" 'does not reach.*nearest restore point' quorate restore c --revision 999999
 quorate restore c --backup first --into copy --timeout 10m
 expect_equal "the copy" first "$(value copy)"
 kn delete etcdcluster copy --wait=false >/dev/null
@@ -89,8 +92,11 @@ tell "--- another namespace has only the store, and gets the last write from the
 root put key last >/dev/null
 second=$(($(root get key -w json | jq .header.revision) - 1))
 wait_for "the archive has the last write" 90 is_archived
+credentials() { follow backup/credentials -e "s/orders-/c-/g; s|credentials.json|$LOGS/&|" -e "$1"; }
+credentials '/ create /d'
+files=$(certificates shop) password=$(secret_value shop-connection password)
 NS=$TEST_NS-new
-tidy_up() { K delete namespace "$TEST_NS-new" --wait=false >/dev/null; NS=$TEST_NS; }
+tidy_up() { K delete namespace "$TEST_NS-new" "$TEST_NS-rebuilt" --ignore-not-found --wait=false >/dev/null; NS=$TEST_NS; }
 make_namespace
 apply_store store
 refuses "a store without its Secret" 's3-credentials' quorate backups
@@ -105,4 +111,19 @@ wait_for "logs shows why the restore fails" 120 restore_has_failed
 kn patch etcdbackupstore store --type merge -p '{"spec": {"s3": {"prefix": "stories"}}}' >/dev/null
 wait_ready c 1 120
 expect_equal "the restored value" last "$(value c)"
+kn delete etcdcluster c >/dev/null
+
+tell "--- the cluster and its user are rebuilt from the bucket, and a client keeps its files and its password"
+NS=$TEST_NS-rebuilt
+make_namespace
+apply_credentials
+apply_store renamed
+credentials '/ create /!d'
+follow troubleshoot/deleted-namespace -e "s|restore orders|restore c --path $TEST_NS/c|"
+expect_match "the manifests that were shown" '^kind: EtcdUser$' "$(cat "$LOGS/answer.txt")"
+expect_equal "the spec" "1 20000 renamed" "$(status_of c '.spec | "\(.replicas) \(.config.snapshotCount) \(.archive.storeRef.name)"')"
+expect_equal "the restored value" last "$(value c)"
+kn wait --for=condition=Ready etcduser/shop etcdrole/shop --timeout=5m >/dev/null
+wait_for "the old client writes" 30 "$PARTS/etcdctl" --endpoints="$(service_url c)" --dial-timeout=20s --command-timeout=30s \
+  --cacert="$files/ca.crt" --cert="$files/tls.crt" --key="$files/tls.key" --user="shop:$password" put /orders/1 x
 kn delete etcdcluster c >/dev/null

@@ -32,12 +32,7 @@ told() { status_of c .status.backup.latestCopiedTime | grep T >/dev/null; }
 wait_for "the status reports how far the archive is copied" 90 told
 
 tell "--- the state before the mistake, next to the live cluster"
-kn apply --server-side -f - >/dev/null <<YAML
-apiVersion: quorate.dev/v1alpha1
-kind: EtcdRestore
-metadata: {name: look}
-spec: {mode: Inspect, clusterRef: {name: c}, source: {backupRef: {name: base}, revision: $revision}}
-YAML
+quorate restore c --backup base --revision "$revision" --inspect look --timeout 10m
 wait_ready look 1 180
 expect_equal "a key as it was" "only in the archive" "$(ectl look get data/2 --print-value-only)"
 expect_equal "the live cluster is unaffected" "a mistake" "$(ectl c get data/2 --print-value-only)"
