@@ -6,7 +6,6 @@
 #include "backup/archive/archive_catalog.h"
 #include "backup/archive/copy_archive.h"
 #include "backup/snapshot/catalog.h"
-#include "backup/snapshot/report.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -122,9 +121,8 @@ Status ArchiveCopier::DoNext() {
 }
 
 Status ArchiveCopier::Compare(const std::string& folder) {
-  snapshot::Stage stage = snapshot::Stage::kStore;
   const CopyTrim trim{std::chrono::floor<milliseconds>(clock_.WallNow()), options_.keep_for};
-  const CopiedArchive copied = TRY(CopyArchive(from_, folder, to_, limiter_, stage, trim));
+  const CopiedArchive copied = TRY(CopyArchive(from_, folder, to_, limiter_, trim));
   compare_at_ = clock_.Now() + kCompareInterval;
   const MutexLock lock(mutex_);
   progress_.damaged = copied.damaged.empty() ? "" : copied.damaged.front();

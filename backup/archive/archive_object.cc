@@ -4,6 +4,7 @@
 
 #include "backup/archive/archive_catalog.h"
 #include "backup/codec/keys.h"
+#include "backup/contract/failure.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -26,8 +27,8 @@ Result<std::string> OpenSegment(std::string_view object, std::string_view name,
                                 const FindKey& find_key) {
   const KeyRef needed = TRY(ParseSegmentKey(object));
   if (!find_key) {
-    return Error{Code::kFailedPrecondition,
-                 "the segment is encrypted with key " + needed.name + ": pass --encryption-keys"};
+    return failure::KeyMissing("the segment is encrypted with key " + needed.name +
+                               ": pass --encryption-keys");
   }
   const codec::SealKey key = TRY(find_key(needed.name, needed.id));
   return codec::Open(key, ContextOf(name), object.substr(object.find('\n') + 1));
@@ -46,9 +47,9 @@ Result<Segment> ParseNamed(objectstore::ObjectStore& store, std::string_view obj
   if (!segment.ok()) return Annotate(std::move(segment).error(), store.AddressOf(key));
   const SegmentHead& head = segment->head();
   if (key.ends_with(KeyOf("", head))) return segment;
-  return Error{Code::kDataLoss,
-               store.AddressOf(key) + ": the object holds a different segment, with revisions " +
-                   std::to_string(head.first) + " to " + std::to_string(head.last)};
+  return failure::Damaged(store.AddressOf(key) +
+                          ": the object holds a different segment, with revisions " +
+                          std::to_string(head.first) + " to " + std::to_string(head.last));
 }
 
 }  // namespace
@@ -74,7 +75,7 @@ Result<KeyRef> ParseSegmentKey(std::string_view object) {
   const std::string_view head = object.substr(kSealedMagic.size(), line - kSealedMagic.size());
   const std::size_t space = head.find(' ');
   if (line == std::string_view::npos || space == std::string_view::npos) {
-    return Error{Code::kDataLoss, "the segment is damaged: it does not name its key"};
+    return failure::Damaged("the segment is damaged: it does not name its key");
   }
   return KeyRef{std::string(head.substr(space + 1)), std::string(head.substr(0, space))};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/check.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/fields.h"
@@ -43,7 +44,7 @@ snapshot::ArchiveTime TimeOf(const fields::Reader& reader) {
 }
 
 Error BadSegment(const std::string& why) {
-  return {Code::kDataLoss, "the segment is damaged: " + why};
+  return failure::Damaged("the segment is damaged: " + why);
 }
 
 std::int64_t RevisionOf(std::string_view record) {
@@ -118,7 +119,7 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
 Result<Segment> Segment::Parse(std::string_view object) {
   if (!object.starts_with(kSegmentMagic)) {
     if (!object.starts_with(kAnySegmentMagic)) return BadSegment("it has no segment header");
-    return Error{Code::kUnimplemented, "the segment has a newer format: use a newer quoratectl"};
+    return failure::Unsupported("the segment has a newer format: use a newer quoratectl");
   }
   if (object.size() < kSegmentMagic.size() + kSegmentDigestBytes)
     return BadSegment("it is truncated");

@@ -95,8 +95,7 @@ Status CopyLine(objectstore::ObjectStore& from, const ArchiveLine& line,
 
 Result<CopiedArchive> CopyArchive(objectstore::ObjectStore& from, const std::string& folder,
                                   objectstore::ObjectStore& to, codec::RateLimiter& limiter,
-                                  snapshot::Stage& stage, const std::optional<CopyTrim>& trim) {
-  stage = snapshot::Stage::kStore;
+                                  const std::optional<CopyTrim>& trim) {
   CopiedArchive copied;
   StoreContents here = TRY(ReadContents(from, folder, {.with_backups = false}));
   if (here.lines.empty()) return copied;

@@ -16,7 +16,6 @@
 #include "backup/codec/rate_limiter.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/archive_time.h"
-#include "backup/snapshot/report.h"
 #include "foundation/base/result.h"
 
 namespace quorate::backup::archive {
@@ -38,7 +37,7 @@ struct CopyTrim {
 // kCancelled.
 Result<CopiedArchive> CopyArchive(objectstore::ObjectStore& from, const std::string& folder,
                                   objectstore::ObjectStore& to, codec::RateLimiter& limiter,
-                                  snapshot::Stage& stage, const std::optional<CopyTrim>& trim = {});
+                                  const std::optional<CopyTrim>& trim = {});
 
 // Copies one segment or heartbeat. Returns true if a segment was copied; an old one may have been
 // deleted already. Errors: those of both stores; kDataLoss for a damaged segment; kCancelled.

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
 
@@ -87,9 +88,8 @@ std::vector<History> HistoriesOf(const StoreContents& contents, const RestoreTar
 }
 
 Error Several(const std::set<std::string>& names, const std::string& which) {
-  return {Code::kInvalidArgument, "there are several clusters" + which + ": " +
-                                      strings::Join(names, ", ") +
-                                      "; specify the folder of one of them"};
+  return failure::BadArguments("there are several clusters" + which + ": " +
+                               strings::Join(names, ", ") + "; specify the folder of one of them");
 }
 
 // A re-created cluster has the same name, but its own folder.
@@ -140,10 +140,9 @@ Status CheckUnambiguous(const StoreContents& contents, const std::vector<History
     candidates.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
   }
   if (candidates.size() == 1) return {};
-  return Error{
-      Code::kAlreadyExists,
+  return failure::Ambiguous(
       DescribeTarget(target) + " exists in several histories: " + strings::Join(candidates, ", ") +
-          "; specify a backup instead of the folder, or choose a timeline with --timeline"};
+      "; specify a backup instead of the folder, or choose a timeline with --timeline");
 }
 
 Error NoBase(const StoreContents& contents, const std::vector<History>& histories,
@@ -156,35 +155,34 @@ Error NoBase(const StoreContents& contents, const std::vector<History>& historie
       where = " on timeline " + live.id + ", which began at " + snapshot::ToText(live.start) + ",";
     }
   }
-  return {Code::kNotFound, "no complete backup" + where + " is as old as " +
-                               DescribeTarget(target) +
-                               "; \"backup moments\" lists the restorable ranges"};
+  return failure::NotFound("no complete backup" + where + " is as old as " +
+                           DescribeTarget(target) +
+                           "; \"backup moments\" lists the restorable ranges");
 }
 
 Error NotReached(const History& history, const RestoreTarget& target) {
   if (history.line == nullptr) {
-    return {Code::kNotFound,
-            "this store has no archive that continues backup " + history.base->location +
-                " (revision " + std::to_string(history.chain.last) + "), so " +
-                DescribeTarget(target) +
-                " cannot be restored from it; if the archive is in another store, use a backup in "
-                "that store"};
+    return failure::NotFound(
+        "this store has no archive that continues backup " + history.base->location +
+        " (revision " + std::to_string(history.chain.last) + "), so " + DescribeTarget(target) +
+        " cannot be restored from it; if the archive is in another store, use a backup in "
+        "that store");
   }
-  return {Code::kNotFound,
-          "the archive does not reach " + DescribeTarget(target) + ": after backup " +
-              history.base->location + " it is complete up to revision " +
-              std::to_string(history.chain.last) + " at " + snapshot::ToText(history.chain.until) +
-              "; choose that point or an earlier one"};
+  return failure::NotFound("the archive does not reach " + DescribeTarget(target) +
+                           ": after backup " + history.base->location +
+                           " it is complete up to revision " + std::to_string(history.chain.last) +
+                           " at " + snapshot::ToText(history.chain.until) +
+                           "; choose that point or an earlier one");
 }
 
 Status CheckTimeIsKnown(const History& history, snapshot::ArchiveTime time) {
   const std::optional<UntimedSpan> span = SpanBeforeLine(*history.base, history.line);
   if (!span || time <= span->from || time >= span->until) return {};
-  return Error{Code::kNotFound,
-               "the archive has no exact times from " + snapshot::ToText(span->from) + " to " +
-                   snapshot::ToText(span->until) + ", because the archiver started after backup " +
-                   history.base->location + "; restore to one of these two times, or to revision " +
-                   std::to_string(span->revision - 1) + " or a later one"};
+  return failure::NotFound("the archive has no exact times from " + snapshot::ToText(span->from) +
+                           " to " + snapshot::ToText(span->until) +
+                           ", because the archiver started after backup " + history.base->location +
+                           "; restore to one of these two times, or to revision " +
+                           std::to_string(span->revision - 1) + " or a later one");
 }
 
 RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
@@ -226,23 +224,22 @@ bool CouldBeBase(const snapshot::Entry& entry, const Result<RestorePlan>& plan,
 }
 
 Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& named,
-                                   const RestoreTarget& target, snapshot::Stage& stage) {
+                                   const RestoreTarget& target) {
   const std::string folder = snapshot::FolderAbove(named.location);
   StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
   contents.entries = {named};
   AssignTimelines(contents.entries, contents.timelines);
-  stage = snapshot::Stage::kBackup;
   const snapshot::Entry& entry = contents.entries.front();
   const std::string is = "backup " + entry.location + " is on timeline " + entry.timeline;
   if (!target.timeline.empty() && target.timeline != entry.timeline) {
-    return Error{Code::kAborted, is + ", not on " + target.timeline};
+    return failure::Mismatch(is + ", not on " + target.timeline);
   }
   if (target.revision == 0 && target.time >= snapshot::CreatedAt(entry) &&
       !MayBeLive(contents.timelines, folder, entry.timeline, *target.time)) {
-    return Error{Code::kAborted,
-                 is + ", but at " + DescribeTarget(target) + " the cluster was on timeline " +
-                     snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
-                     "; specify a backup of that timeline, or the folder " + folder};
+    return failure::Mismatch(is + ", but at " + DescribeTarget(target) +
+                             " the cluster was on timeline " +
+                             snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
+                             "; specify a backup of that timeline, or the folder " + folder);
   }
   // The specified backup determines the history.
   std::vector<ArchiveLine> own;
@@ -284,14 +281,12 @@ Error WithDamagedBase(const Error& refusal, const objectstore::ObjectStore& stor
 }
 
 Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
-                                 const RestoreTarget& target, snapshot::Stage& stage,
-                                 const KeyCheck& is_usable) {
+                                 const RestoreTarget& target, const KeyCheck& is_usable) {
   StoreContents contents = TRY(ReadContents(store, folder));
   Result<RestorePlan> plan = ChooseRestorePlan(contents, target);
   for (const snapshot::Entry& entry : contents.entries) {
     if (entry.unreadable() && CouldBeBase(entry, plan, target)) return snapshot::ErrorOf(entry);
   }
-  stage = snapshot::Stage::kBackup;
   if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
   if (!plan.ok()) return WithDamagedBase(plan.error(), store, contents, target);
   if (!is_usable) return plan;
@@ -384,27 +379,23 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
 }
 
 Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
-                                const RestoreTarget& target, snapshot::Stage& stage,
-                                const KeyCheck& is_usable) {
-  stage = snapshot::Stage::kStore;
+                                const RestoreTarget& target, const KeyCheck& is_usable) {
   std::optional<snapshot::Entry> named;
   if (!location.empty()) {
-    auto found = snapshot::Find(store, location, stage);
+    auto found = snapshot::Find(store, location);
     if (found.ok()) {
       named = std::move(found).value();
     } else if (found.error().code != Code::kNotFound) {
       return std::move(found).error();
     }
-    stage = snapshot::Stage::kStore;
   }
   if (named && named->plain) {
-    stage = snapshot::Stage::kArguments;
-    return Error{Code::kInvalidArgument,
-                 store.AddressOf(location) +
-                     " is a snapshot file, which has no archive: omit --time and --revision"};
+    return failure::BadArguments(
+        store.AddressOf(location) +
+        " is a snapshot file, which has no archive: omit --time and --revision");
   }
-  return named ? PlanFromBackup(store, *named, target, stage)
-               : PlanInFolder(store, location, target, stage, is_usable);
+  return named ? PlanFromBackup(store, *named, target)
+               : PlanInFolder(store, location, target, is_usable);
 }
 
 std::optional<RecoveryRange> NewerThan(const RestorePoint& point,

@@ -13,7 +13,6 @@
 
 #include "backup/archive/archive_object.h"
 #include "backup/archive/store_contents.h"
-#include "backup/snapshot/report.h"
 
 namespace quorate::backup::archive {
 
@@ -70,8 +69,7 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
 // history, if there is one. Errors: those of ChooseRestorePlan; kAborted if the specified backup is
 // on another timeline; the store's, also for an unreadable manifest that could change the result.
 Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
-                                const RestoreTarget& target, snapshot::Stage& stage,
-                                const KeyCheck& is_usable = {});
+                                const RestoreTarget& target, const KeyCheck& is_usable = {});
 
 // RestorePoint: the state that a restore produces.
 struct RestorePoint {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "foundation/base/replace.h"
 #include "foundation/io/program.h"
 
@@ -28,10 +29,10 @@ bool IsHarmlessName(std::string_view name) {
 Result<std::string> RunKeyCommand(std::string_view command, const std::string& name,
                                   std::chrono::milliseconds timeout) {
   if (!IsHarmlessName(name)) {
-    return Error{Code::kInvalidArgument,
-                 "\"" + name +
-                     "\" is not a valid key name for --encryption-key-command: use letters, "
-                     "digits, dots, hyphens and underscores"};
+    return failure::BadArguments(
+        "\"" + name +
+        "\" is not a valid key name for --encryption-key-command: use letters, "
+        "digits, dots, hyphens and underscores");
   }
   io::ProgramOptions call{.argv = TRY(SplitCommand(command)),
                           .variables = {{backup_contract::kKeyNameVariable, name}},
@@ -41,9 +42,8 @@ Result<std::string> RunKeyCommand(std::string_view command, const std::string& n
     word = ReplaceAll(std::move(word), backup_contract::kKeyPlaceholder, name);
   auto output = io::RunProgram(call);
   if (output.ok()) return output;
-  return Error{Code::kFailedPrecondition, "--encryption-key-command has no key \"" + name +
-                                              "\": " + output.error().message +
-                                              "; see the command's standard error"};
+  return failure::KeyMissing("--encryption-key-command has no key \"" + name + "\": " +
+                             output.error().message + "; see the command's standard error");
 }
 
 Result<std::vector<std::string>> SplitCommand(std::string_view command) {
@@ -72,9 +72,8 @@ Result<std::vector<std::string>> SplitCommand(std::string_view command) {
     argv.back() += c;
   }
   if (quote != 0 || argv.empty() || argv[0].empty()) {
-    return Error{Code::kInvalidArgument, quote != 0
-                                             ? "--encryption-key-command: a quote is not closed"
-                                             : "--encryption-key-command names no program"};
+    return failure::BadArguments(quote != 0 ? "--encryption-key-command: a quote is not closed"
+                                            : "--encryption-key-command names no program");
   }
   return argv;
 }

@@ -4,6 +4,8 @@
 
 #include "backup/codec/hex_text.h"
 #include "backup/codec/key_command.h"
+#include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "foundation/base/base64.h"
 
 namespace quorate::backup::codec {
@@ -25,30 +27,31 @@ std::optional<std::string> KeyIn(std::string_view content) {
 }
 
 Error NoKey(const std::string& what, std::uint64_t bytes) {
-  return {Code::kInvalidArgument,
-          what + " is not a key: it has " + std::to_string(bytes) +
-              " bytes, but a key is 32 bytes, either raw or encoded in base64 or hex"};
+  return failure::BadArguments(
+      what + " is not a key: it has " + std::to_string(bytes) +
+      " bytes, but a key is 32 bytes, either raw or encoded in base64 or hex");
 }
 
 }  // namespace
 
 Result<SealKey> Keys::Read(const std::string& name) const {
   if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
-    return Error{Code::kInvalidArgument, "\"" + name + "\" is not a valid key name"};
+    return failure::BadArguments("\"" + name + "\" is not a valid key name");
   }
   if (!source_.command.empty()) return ReadFromCommand(name);
-  if (!source_.folder.empty()) return ReadFromFolder(name);
-  return Error{Code::kFailedPrecondition,
-               "key \"" + name +
-                   "\" is needed: pass a key directory with --encryption-keys, or a command that "
-                   "prints keys with --encryption-key-command"};
+  if (!source_.folder.empty())
+    return failure::Attribute(ReadFromFolder(name), failure::ArgumentReason);
+  return failure::KeyMissing(
+      "key \"" + name +
+      "\" is needed: pass a key directory with --encryption-keys, or a command that "
+      "prints keys with --encryption-key-command");
 }
 
 Result<SealKey> Keys::ReadFromFolder(const std::string& name) const {
   const std::string path = io::JoinPath(source_.folder, name);
   const auto info = disk_.Stat(path);
   if (!info.ok() && info.error().code == Code::kNotFound) {
-    return Error{Code::kFailedPrecondition, "key \"" + name + "\" is not in " + source_.folder};
+    return failure::KeyMissing("key \"" + name + "\" is not in " + source_.folder);
   }
   if (!info.ok()) return info.error();
   if (info->directory || info->size > kKeyFileBytesMax) return NoKey(path, info->size);
@@ -86,9 +89,8 @@ Result<SealKey> Keys::Find(const std::string& name, std::string_view id) const {
   if (!named.ok()) return named;
   const std::string source =
       source_.command.empty() ? "in " + source_.folder : "from --encryption-key-command";
-  return Error{Code::kFailedPrecondition,
-               "key \"" + name + "\" " + source + " is a different key: its id is " + named->Id() +
-                   ", but the required key has the id " + std::string(id)};
+  return failure::KeyMissing("key \"" + name + "\" " + source + " is a different key: its id is " +
+                             named->Id() + ", but the required key has the id " + std::string(id));
 }
 
 Error NotEncrypted(const std::string& what) {
@@ -96,7 +98,8 @@ Error NotEncrypted(const std::string& what) {
           what +
               " is not encrypted, although encryption keys are configured: it may have replaced an "
               "encrypted one. If it was stored without encryption, add --allow-unencrypted "
-              "(spec.encryption.allowUnencrypted of an EtcdBackupStore)"};
+              "(spec.encryption.allowUnencrypted of an EtcdBackupStore)",
+          backup_contract::kReasonNotEncrypted};
 }
 
 }  // namespace quorate::backup::codec

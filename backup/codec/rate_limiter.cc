@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/quantity.h"
 
 namespace quorate::backup::codec {
@@ -39,7 +40,7 @@ Result<std::uint64_t> ParseQuantity(const std::string& text) {
   const auto bytes = quorate::ParseQuantity(text);
   // Zero means no limit, so "10m" (a hundredth of a byte) must not be rounded down to it.
   if (!bytes || (*bytes > 0 && *bytes < 1)) {
-    return Error{Code::kInvalidArgument, "\"" + text + "\" is not a number of bytes such as 10Mi"};
+    return failure::BadArguments("\"" + text + "\" is not a number of bytes such as 10Mi");
   }
   return static_cast<std::uint64_t>(*bytes);
 }

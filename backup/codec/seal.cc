@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
 #include "foundation/io/real_random.h"
@@ -170,12 +171,11 @@ struct Opener::State {
 
   Status Begin() {
     const std::string_view header = buffer;
-    if (!header.starts_with(kMagic)) return Error{Code::kDataLoss, "it is not an encrypted object"};
+    if (!header.starts_with(kMagic)) return failure::Damaged("it is not an encrypted object");
     const std::string_view id = header.substr(kMagic.size(), kIdBytes);
     if (id != RawId(key)) {
-      return Error{Code::kFailedPrecondition, "it was encrypted with the key that has the id " +
-                                                  ToHex(id) + ", and key \"" + key.name +
-                                                  "\" has the id " + key.Id()};
+      return failure::KeyMissing("it was encrypted with the key that has the id " + ToHex(id) +
+                                 ", and key \"" + key.name + "\" has the id " + key.Id());
     }
     frames.Begin(StreamKey(key, header.substr(kMagic.size() + kIdBytes), context));
     begun = true;
@@ -193,13 +193,13 @@ struct Opener::State {
 
   Error WhyNot(bool last) {
     if (frames.Open(buffer, number, !last)) {
-      return {Code::kDataLoss, last ? "the encrypted object ends too early"
-                                    : "there are bytes after the end of the encrypted object"};
+      return failure::Damaged(last ? "the encrypted object ends too early"
+                                   : "there are bytes after the end of the encrypted object");
     }
     const std::uint64_t first = kHeaderBytes + number * (kFrameBytes + kTagBytes);
-    return {Code::kDataLoss, "the encrypted bytes " + std::to_string(first) + " to " +
-                                 std::to_string(first + buffer.size()) +
-                                 " were modified or belong to a different object"};
+    return failure::Damaged("the encrypted bytes " + std::to_string(first) + " to " +
+                            std::to_string(first + buffer.size()) +
+                            " were modified or belong to a different object");
   }
 };
 
@@ -230,7 +230,7 @@ Status Opener::Write(std::string_view bytes) {
 
 Status Opener::Finish() {
   if (!state_->begun || state_->buffer.size() < kTagBytes) {
-    return Error{Code::kDataLoss, "the encrypted object ends too early"};
+    return failure::Damaged("the encrypted object ends too early");
   }
   return state_->Flush(true);
 }

@@ -1,4 +1,4 @@
 quorate_library(backup_contract
-  SOURCES contract.cc resolution.cc
+  SOURCES contract.cc failure.cc resolution.cc
   USES base
   LINKS vendor::json)

@@ -3,37 +3,42 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/check.h"
 
 namespace quorate::backup::restore {
 namespace {
 
 Error UntimedError(std::int64_t revision, snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
-  return {Code::kOutOfRange, "the archiver was not running from " + snapshot::ToText(from) +
-                                 " to " + snapshot::ToText(until) +
-                                 ", so the changes in between have no exact times; restore to one "
-                                 "of these two times, or to revision " +
-                                 std::to_string(revision) + " or a later one"};
+  return {Code::kOutOfRange,
+          "the archiver was not running from " + snapshot::ToText(from) + " to " +
+              snapshot::ToText(until) +
+              ", so the changes in between have no exact times; restore to one "
+              "of these two times, or to revision " +
+              std::to_string(revision) + " or a later one",
+          backup_contract::kReasonInvalidArguments};
 }
 
 Error Gap(std::int64_t expected, const archive::RevisionChanges& changes) {
-  return {Code::kDataLoss, "the archive has a gap: revision " + std::to_string(changes.revision) +
-                               " follows where " + std::to_string(expected) + " is expected"};
+  return failure::Damaged("the archive has a gap: revision " + std::to_string(changes.revision) +
+                          " follows where " + std::to_string(expected) + " is expected");
 }
 
 Error Diverged(std::int64_t revision) {
-  return {Code::kAborted, "the archive's segments belong to different histories: at revision " +
-                              std::to_string(revision) +
-                              " their changes differ, as after a recovery that lost changes; "
-                              "restore to an earlier revision, or use a later backup"};
+  return failure::Mismatch("the archive's segments belong to different histories: at revision " +
+                           std::to_string(revision) +
+                           " their changes differ, as after a recovery that lost changes; "
+                           "restore to an earlier revision, or use a later backup");
 }
 
 Error Unverifiable(std::int64_t revision, const Error& cause) {
-  return {cause.code, "cannot verify that the archive continues the backup at revision " +
-                          std::to_string(revision) +
-                          "; restore the backup alone, use a later backup, or make this segment "
-                          "readable: " +
-                          cause.message};
+  return {cause.code,
+          "cannot verify that the archive continues the backup at revision " +
+              std::to_string(revision) +
+              "; restore the backup alone, use a later backup, or make this segment "
+              "readable: " +
+              cause.message,
+          cause.reason};
 }
 
 archive::RevisionDigest DigestOf(const archive::RevisionChanges& changes) {
@@ -45,22 +50,21 @@ archive::RevisionDigest DigestOf(const archive::RevisionChanges& changes) {
 }  // namespace
 
 ArchivedHistory::ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
-                                 archive::FindKey find_key, snapshot::Stage& stage,
+                                 archive::FindKey find_key,
                                  std::unique_ptr<archive::StorePool> pool)
     : store_(store),
       plan_(std::move(plan)),
       fetcher_(store, plan_.chain.segments, std::move(pool)),
       find_key_(std::move(find_key)),
-      stage_(stage),
       created_(snapshot::CreatedAt(plan_.backup)) {}
 
 Result<std::unique_ptr<ArchivedHistory>> ArchivedHistory::Open(
     objectstore::ObjectStore& store, archive::RestorePlan plan,
-    const archive::RestoreTarget& target, archive::FindKey find_key, snapshot::Stage& stage,
+    const archive::RestoreTarget& target, archive::FindKey find_key,
     std::unique_ptr<archive::StorePool> pool) {
   CHECK(target.given());
   std::unique_ptr<ArchivedHistory> history(
-      new ArchivedHistory(store, std::move(plan), std::move(find_key), stage, std::move(pool)));
+      new ArchivedHistory(store, std::move(plan), std::move(find_key), std::move(pool)));
   const archive::SegmentChain& chain = history->plan_.chain;
   if (target.time && (chain.segments.empty() || chain.segments.back().until < *target.time)) {
     history->newest_auth_revision_ = chain.auth_revision;
@@ -96,7 +100,6 @@ Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
     if (next && next->revision <= head.late) {
       const snapshot::ArchiveTime from = std::max(head.from, created_);
       if (from < time && next->at - from > archive::kTimeTolerance) {
-        stage_ = snapshot::Stage::kArguments;
         return UntimedError(next->revision - 1, from, next->at);
       }
     }
@@ -109,9 +112,8 @@ Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index,
   const archive::StoredSegment& stored = plan_.chain.segments[index];
   const auto object = fetcher_.Fetch(index);
   if (!object.ok()) {
-    stage_ =
-        object.error().code == Code::kNotFound ? snapshot::Stage::kBackup : snapshot::Stage::kStore;
-    return object.error();
+    if (object.error().code == Code::kNotFound) return failure::NotFound(object.error().message);
+    return failure::Attribute(object.error(), failure::StoreReason);
   }
   auto segment = archive::ParseStoredSegment(store_, stored.key(), **object, find_key_,
                                              plan_.backup.sealed_only);
@@ -125,7 +127,6 @@ Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index,
     skipped_ = segment.error();
     return std::optional<archive::Segment>();
   }
-  stage_ = snapshot::Stage::kBackup;
   return std::move(segment).error();
 }
 
@@ -146,7 +147,6 @@ Status ArchivedHistory::Replay(std::int64_t revision,
     const archive::Segment& segment = *read;
     const archive::SegmentHead& head = segment.head();
     if (skipped_ && head.first >= begin && head.previous.empty()) {
-      stage_ = snapshot::Stage::kBackup;
       return Unverifiable(begin - 1, *skipped_);
     }
     skipped_.reset();

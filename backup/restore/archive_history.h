@@ -1,7 +1,7 @@
 // ArchivedHistory: replays the segments of a RestorePlan as the rows that a restore writes after
 // the snapshot.
 //
-//   auto history = TRY(ArchivedHistory::Open(store, plan, target, {}, run.stage));
+//   auto history = TRY(ArchivedHistory::Open(store, plan, target, {}));
 //   options.later = history.get();
 //   TRY(Restore(store, plan.backup, disk, options, ...));
 //
@@ -10,7 +10,7 @@
 //
 // Only one segment is decompressed at a time. SegmentFetcher prefetches the next ones.
 //
-// Ownership: borrows the store and the stage.
+// Ownership: borrows the store.
 // Thread: one.
 #pragma once
 
@@ -25,18 +25,16 @@
 #include "backup/archive/segment_fetcher.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/offline/later_history.h"
-#include "backup/snapshot/report.h"
 
 namespace quorate::backup::restore {
 
 class ArchivedHistory final : public offline::LaterHistory {
  public:
-  // Resolves the target to a revision. After a failure, `stage` tells whether the store or its
-  // content is at fault. `pool` prefetches segments and may be null. Errors: also kOutOfRange for a
-  // time within an UntimedSpan.
+  // Resolves the target to a revision. `pool` prefetches segments and may be null. Errors: also
+  // kOutOfRange for a time within an UntimedSpan.
   static Result<std::unique_ptr<ArchivedHistory>> Open(
       objectstore::ObjectStore& store, archive::RestorePlan plan,
-      const archive::RestoreTarget& target, archive::FindKey find_key, snapshot::Stage& stage,
+      const archive::RestoreTarget& target, archive::FindKey find_key,
       std::unique_ptr<archive::StorePool> pool = nullptr);
 
   std::int64_t last() const override { return last_; }
@@ -56,8 +54,7 @@ class ArchivedHistory final : public offline::LaterHistory {
 
  private:
   ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
-                  archive::FindKey find_key, snapshot::Stage& stage,
-                  std::unique_ptr<archive::StorePool> pool);
+                  archive::FindKey find_key, std::unique_ptr<archive::StorePool> pool);
 
   // Returns nullopt if the segment cannot be decrypted and the restore does not need its changes.
   Result<std::optional<archive::Segment>> Read(std::size_t index, bool needed);
@@ -67,7 +64,6 @@ class ArchivedHistory final : public offline::LaterHistory {
   const archive::RestorePlan plan_;
   archive::SegmentFetcher fetcher_;
   archive::FindKey find_key_;
-  snapshot::Stage& stage_;
   snapshot::ArchiveTime created_;  // when the backup started
   std::int64_t last_ = 0;
   std::optional<snapshot::ArchiveTime> at_;

@@ -38,9 +38,7 @@ class LineSearch {
     archive::SegmentFetcher fetcher(access.store, segments, std::move(pool));
     for (std::size_t i = 0; i < segments.size() && !found_.truncated; ++i) {
       if (segments[i].last <= seen_) continue;
-      access.stage = snapshot::Stage::kStore;
       const auto object = TRY(fetcher.Fetch(i));
-      access.stage = snapshot::Stage::kBackup;
       const archive::Segment segment = TRY(archive::ParseStoredSegment(
           access.store, segments[i].key(), *object, access.find_key, access.sealed_only));
       TRY(segment.ForEach([&](const archive::RevisionChanges& changes) -> Status {

@@ -15,7 +15,6 @@
 #include "backup/archive/archive_catalog.h"
 #include "backup/archive/archive_object.h"
 #include "backup/archive/store_pool.h"
-#include "backup/snapshot/report.h"
 
 namespace quorate::backup::restore {
 
@@ -64,7 +63,6 @@ struct SegmentAccess {
   bool sealed_only = false;
   // Makes a pool for fetching this many segments; it may return null.
   std::function<Result<std::unique_ptr<archive::StorePool>>(std::size_t segments)> make_pool;
-  snapshot::Stage& stage;  // says where an error has happened
 };
 
 Result<FoundChanges> SearchChanges(std::vector<archive::ArchiveLine> lines,

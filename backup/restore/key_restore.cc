@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/report.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/etcd_errors.h"
@@ -140,7 +141,8 @@ class KeyWriter {
     if (!unknown) return error;
     return {Code::kFailedPrecondition,
             "the cluster no longer has revision " + std::to_string(result_.planned_at) +
-                ", at which the plan was made (" + error.message + "); make a new plan"};
+                ", at which the plan was made (" + error.message + "); make a new plan",
+            backup_contract::kReasonInvalidArguments};
   }
 
   void Classify(const mvccpb::KeyValue& current) {
@@ -313,7 +315,7 @@ bool IsPlain(std::string_view text) {
 
 Result<KeyRestoreResult> RestoreKeys(etcdclient::Client& client, const offline::PastKeys& past,
                                      const KeyRestoreOptions& options) {
-  return KeyWriter(client, past, options).Run();
+  return failure::Attribute(KeyWriter(client, past, options).Run(), failure::ClusterReason);
 }
 
 std::string ToText(const KeyOutcome& key) {

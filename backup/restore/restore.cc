@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/inventory.h"
 #include "backup/restore/disk_space.h"
@@ -11,17 +12,6 @@ namespace quorate::backup::restore {
 namespace {
 
 using snapshot::DamagedBackup;
-
-// Only these errors of a restore are about the backup or the arguments. Others keep their stage,
-// which is the disk, or what the archive has set.
-void Attribute(const Error& error, snapshot::Stage& stage) {
-  const Code code = error.code;
-  if (code == Code::kDataLoss || code == Code::kAborted) stage = snapshot::Stage::kBackup;
-  if (stage == snapshot::Stage::kDisk &&
-      (code == Code::kInvalidArgument || code == Code::kOutOfRange)) {
-    stage = snapshot::Stage::kArguments;
-  }
-}
 
 // Fetch has checked the file's SHA-256. A plain file may have got that from Fetch itself, so only
 // the copying of its rows can show that it is sound.
@@ -86,12 +76,9 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
 }
 
 // Nothing but the snapshot file itself tells its revision.
-Result<VerifyResult> FileRevision(io::Disk& disk, const std::string& snapshot,
-                                  snapshot::Stage& stage) {
+Result<VerifyResult> FileRevision(io::Disk& disk, const std::string& snapshot) {
   const auto file = offline::HashKvOfFile(disk, snapshot, Revision{0});
   if (!file.ok()) {
-    stage =
-        file.error().code == Code::kDataLoss ? snapshot::Stage::kBackup : snapshot::Stage::kDisk;
     return file.error();
   }
   return VerifyResult{.revision = file->revision};
@@ -101,62 +88,58 @@ Result<VerifyResult> FileRevision(io::Disk& disk, const std::string& snapshot,
 
 Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                               io::Disk& disk, const offline::RestoreOptions& options,
-                              bool keep_existing, const snapshot::Watcher& watcher,
-                              snapshot::Stage& stage) {
-  stage = snapshot::Stage::kDisk;
+                              bool keep_existing, const snapshot::Watcher& watcher) {
   RestoreResult result;
   const std::string& directory = options.data_directory;
   const std::string snapshot = io::JoinPath(directory, offline::kFetchedSnapshotName);
-  if (TRY(io::Exists(disk, io::JoinPath(directory, "member")))) {
+  if (TRY(failure::Attribute(io::Exists(disk, io::JoinPath(directory, "member")),
+                             failure::DiskReason))) {
     result.existed = true;
     if (keep_existing) {
       // A restore that was killed at its very end has left its snapshot, as large as the store.
-      if (TRY(io::Exists(disk, snapshot))) TRY(disk.Remove(snapshot));
+      if (TRY(failure::Attribute(io::Exists(disk, snapshot), failure::DiskReason)))
+        TRY(failure::Attribute(disk.Remove(snapshot), failure::DiskReason));
       return result;
     }
     return Error{
         Code::kFailedPrecondition,
-        "data-dir \"" + directory + "\" already holds a member: restore into an empty directory"};
+        "data-dir \"" + directory + "\" already holds a member: restore into an empty directory",
+        backup_contract::kReasonDirectoryInUse};
   }
-  TRY(disk.MakeDirectories(directory));
-  TRY(CheckDiskSpace(disk, directory, entry));
+  TRY(failure::Attribute(disk.MakeDirectories(directory), failure::DiskReason));
+  TRY(failure::Attribute(CheckDiskSpace(disk, directory, entry), failure::DiskReason));
   io::ChecksummedDisk checked(disk);
-  TRY(snapshot::Fetch(store, entry, checked, snapshot, watcher, stage));
-  stage = snapshot::Stage::kDisk;
-  auto restored = RestoreFetched(store, entry, checked, snapshot, options);
-  if (!restored.ok()) Attribute(restored.error(), stage);
-  const Status removed = io::RemoveTree(disk, snapshot);
+  TRY(snapshot::Fetch(store, entry, checked, snapshot, watcher));
+  auto restored = failure::Attribute(RestoreFetched(store, entry, checked, snapshot, options),
+                                     failure::DatabaseReason);
+  const Status removed = failure::Attribute(io::RemoveTree(disk, snapshot), failure::DiskReason);
   if (!restored.ok()) return std::move(restored).error();
   TRY(Status(removed));
-  TRY(disk.SyncDirectory(directory));
+  TRY(failure::Attribute(disk.SyncDirectory(directory), failure::DiskReason));
   result.restored = std::move(restored).value();
   return result;
 }
 
 Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                             io::Disk& disk, const std::string& scratch, bool checksum_only,
-                            const snapshot::Watcher& watcher, snapshot::Stage& stage,
-                            offline::LaterHistory* later) {
-  stage = snapshot::Stage::kDisk;
+                            const snapshot::Watcher& watcher, offline::LaterHistory* later) {
   const std::string folder = io::JoinPath(scratch, "quorate-verify-" + entry.manifest.sha256);
-  TRY(io::RemoveTree(disk, folder));
-  TRY(disk.MakeDirectories(folder));
+  TRY(failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason));
+  TRY(failure::Attribute(disk.MakeDirectories(folder), failure::DiskReason));
   const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
   Result<VerifyResult> result = VerifyResult{};
   io::ChecksummedDisk checked(disk);
-  Status fetched = snapshot::Fetch(store, entry, checked, snapshot, watcher, stage);
+  Status fetched = snapshot::Fetch(store, entry, checked, snapshot, watcher);
   if (!fetched.ok()) {
     result = std::move(fetched).error();
   } else if (!checksum_only) {
-    stage = snapshot::Stage::kDisk;
-    result = RestoreAndCompare(store, entry, checked, folder, snapshot, later);
-    if (!result.ok()) Attribute(result.error(), stage);
+    result = failure::Attribute(RestoreAndCompare(store, entry, checked, folder, snapshot, later),
+                                failure::DatabaseReason);
   } else if (entry.plain) {
-    result = FileRevision(disk, snapshot, stage);
+    result = failure::Attribute(FileRevision(disk, snapshot), failure::DatabaseReason);
   }
-  const Status removed = io::RemoveTree(disk, folder);
+  const Status removed = failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason);
   if (result.ok() && !removed.ok()) {
-    stage = snapshot::Stage::kDisk;
     return removed.error();
   }
   return result;

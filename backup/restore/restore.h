@@ -14,7 +14,6 @@
 #include "backup/offline/restore.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/fetch.h"
-#include "backup/snapshot/report.h"
 #include "foundation/base/result.h"
 #include "foundation/io/disk.h"
 
@@ -30,8 +29,7 @@ struct RestoreResult {
 // again whenever their pod restarts.
 Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                               io::Disk& disk, const offline::RestoreOptions& options,
-                              bool keep_existing, const snapshot::Watcher& watcher,
-                              snapshot::Stage& stage);
+                              bool keep_existing, const snapshot::Watcher& watcher);
 
 struct VerifyResult {
   bool restored = false;  // false: only the checksums were compared
@@ -52,7 +50,7 @@ struct VerifyResult {
 // Errors: kDataLoss when the backup has changed since it was made.
 Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                             io::Disk& disk, const std::string& scratch, bool checksum_only,
-                            const snapshot::Watcher& watcher, snapshot::Stage& stage,
+                            const snapshot::Watcher& watcher,
                             offline::LaterHistory* later = nullptr);
 
 }  // namespace quorate::backup::restore

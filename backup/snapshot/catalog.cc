@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
 #include "backup/retention/retention.h"
 #include "backup/snapshot/cluster_lineage.h"
@@ -44,6 +45,7 @@ Entry ReadEntry(objectstore::ObjectStore& store, const std::string& location) {
   entry.problem = manifest.error().message;
   const Code code = manifest.error().code;
   entry.problem_code = code == Code::kResourceExhausted ? Code::kDataLoss : code;  // too large
+  entry.problem_reason = manifest.error().reason;
   return entry;
 }
 
@@ -86,14 +88,12 @@ Result<std::uint64_t> SizeOfPlain(objectstore::ObjectStore& store, const std::st
 }
 
 // Where there is no manifest, there may be a snapshot file.
-Result<Entry> FindPlain(objectstore::ObjectStore& store, const std::string& location,
-                        Stage& stage) {
+Result<Entry> FindPlain(objectstore::ObjectStore& store, const std::string& location) {
   Entry entry{.location = location, .plain = true};
   entry.manifest.stored_bytes = TRY(SizeOfPlain(store, location));
   if (entry.manifest.stored_bytes != 0) return entry;
-  stage = Stage::kBackup;
-  return Error{Code::kNotFound, "no complete backup at " + store.AddressOf(location) + ": " +
-                                    std::string(kManifestName) + " is missing"};
+  return failure::NotFound("no complete backup at " + store.AddressOf(location) + ": " +
+                           std::string(kManifestName) + " is missing");
 }
 
 // Whose backup it is: each cluster has a folder of its own, and so has one that was made anew with
@@ -186,7 +186,7 @@ Entry Latest(std::vector<Entry> entries, const std::string& latest_time) {
 }
 
 // A missing snapshot is left to the restore, which fails instead of taking an older backup.
-Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& folder, Stage& stage,
+Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& folder,
                          std::optional<Time> now) {
   std::vector<Entry> good;
   std::vector<Entry> bad;
@@ -200,24 +200,21 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
   for (const Entry& entry : bad) {
     if (latest && OlderPlace(entry.location, latest->location)) continue;
     if (entry.unreadable()) {
-      if (entry.problem_code == Code::kUnimplemented) stage = Stage::kBackup;
       return Annotate(ErrorOf(entry), "the newest backup is not known");
     }
     if (!latest) continue;
     if (latest->doubt.empty()) latest->doubt = "latest is " + Describe(*latest);
     latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
   }
-  stage = Stage::kBackup;
   if (!latest && bad.empty()) return NoBackupBelow(store, folder);
   if (!latest) return DamagedBackup(store, bad.back(), bad.back().problem);
   const Entry* const earlier = EarlierCluster(latest->manifest, good);
   if (earlier == nullptr) return *std::move(latest);
-  return Error{
-      Code::kAlreadyExists,
+  return failure::Ambiguous(
       "latest is ambiguous, because two clusters have had this name: the newest backup is " +
-          Describe(*latest) + ", but its cluster does not continue the data of " +
-          Describe(*earlier) + "; specify " + FolderAbove(earlier->location) + "/latest or " +
-          FolderAbove(latest->location) + "/latest"};
+      Describe(*latest) + ", but its cluster does not continue the data of " + Describe(*earlier) +
+      "; specify " + FolderAbove(earlier->location) + "/latest or " +
+      FolderAbove(latest->location) + "/latest");
 }
 
 }  // namespace
@@ -245,19 +242,21 @@ std::int64_t RevisionInName(std::string_view location) {
 }
 
 Error ErrorOf(const Entry& entry) {
-  return {entry.problem_code, "backup " + entry.location + ": " + entry.problem};
+  return {entry.problem_code, "backup " + entry.location + ": " + entry.problem,
+          entry.problem_code == Code::kDataLoss ? backup_contract::kReasonBackupDamaged
+                                                : entry.problem_reason};
 }
 
 Error DamagedBackup(const objectstore::ObjectStore& store, const Entry& entry,
                     const std::string& why) {
-  return {Code::kDataLoss, (entry.plain ? "snapshot file " : "backup ") +
-                               store.AddressOf(entry.location) + " is damaged: " + why +
-                               "; use another backup"};
+  return failure::Damaged((entry.plain ? "snapshot file " : "backup ") +
+                          store.AddressOf(entry.location) + " is damaged: " + why +
+                          "; use another backup");
 }
 
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {
-  return {Code::kNotFound, "no complete backup below " + store.AddressOf(folder) +
-                               "; \"backup list\" shows the folders that contain backups"};
+  return failure::NotFound("no complete backup below " + store.AddressOf(folder) +
+                           "; \"backup list\" shows the folders that contain backups");
 }
 
 void BackupCollector::Add(const objectstore::ObjectInfo& object) {
@@ -302,32 +301,22 @@ Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::stri
   return TRY(Collect(store, PrefixOf(folder))).Finish(store);
 }
 
-Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location, Stage& stage,
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
                    std::optional<Time> now) {
-  stage = Stage::kStore;
   if (const auto folder = FolderContaining(location, "latest")) {
-    return FindLatest(store, *folder, stage, now);
+    return FindLatest(store, *folder, now);
   }
   const auto head = store.Head(ManifestKey(location));
   if (!head.ok()) {
     // In a directory store a file cannot have anything below it.
     const Code code = head.error().code;
     if (code != Code::kNotFound && code != Code::kFailedPrecondition) return head.error();
-    return FindPlain(store, location, stage);
+    return FindPlain(store, location);
   }
   Entry entry = ReadEntry(store, location);
   if (entry.problem.empty()) return entry;
-  const Code code = entry.problem_code;
-  if (code == Code::kDataLoss || code == Code::kUnimplemented || code == Code::kNotFound) {
-    stage = Stage::kBackup;
-  }
-  return Error{code, entry.problem};
-}
-
-Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
-                   std::optional<Time> now) {
-  Stage stage = Stage::kStore;
-  return Find(store, location, stage, now);
+  if (entry.problem_code == Code::kNotFound) return failure::NotFound(entry.problem);
+  return Error{entry.problem_code, entry.problem, ErrorOf(entry).reason};
 }
 
 Status Unlock(objectstore::ObjectStore& store, const codec::Keys& keys, Entry& entry) {
@@ -387,29 +376,23 @@ Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
 }
 
 Status Delete(objectstore::ObjectStore& store, const std::string& location) {
-  Stage stage = Stage::kStore;
-  return Delete(store, location, stage);
-}
-
-Status Delete(objectstore::ObjectStore& store, const std::string& location, Stage& stage) {
-  stage = Stage::kStore;
   TRY(objectstore::CheckKey(location));
   const std::string manifest = ManifestKey(location);
   const std::string snapshot = location + "/" + std::string(kSnapshotName);
   const auto objects = TRY(store.List(location + "/"));
   const auto plain_bytes = objects.empty() ? SizeOfPlain(store, location) : std::uint64_t{0};
   if (plain_bytes.ok() && *plain_bytes != 0) {
-    stage = Stage::kArguments;
     return Error{Code::kFailedPrecondition,
                  store.AddressOf(location) +
                      " is a single file and not a backup with a manifest: "
-                     "nothing was deleted"};
+                     "nothing was deleted",
+                 backup_contract::kReasonInvalidArguments};
   }
   for (const auto& object : objects) {
     if (object.key != manifest && object.key != snapshot) {
-      stage = Stage::kArguments;
       return Error{Code::kFailedPrecondition,
-                   store.AddressOf(object.key) + " is not part of a backup: nothing was deleted"};
+                   store.AddressOf(object.key) + " is not part of a backup: nothing was deleted",
+                   backup_contract::kReasonInvalidArguments};
     }
   }
   TRY(store.Delete(manifest));

@@ -19,7 +19,6 @@
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/manifest.h"
-#include "backup/snapshot/report.h"
 #include "foundation/base/result.h"
 
 namespace quorate::backup::snapshot {
@@ -30,6 +29,7 @@ struct Entry {
   std::string problem{};  // why the backup cannot be used; empty: it is good
   // kDataLoss: it is damaged; kUnimplemented: it has a later format; otherwise the store's error.
   Code problem_code = Code::kDataLoss;
+  std::string_view problem_reason{};
   // A snapshot file without a manifest: `location` is its own key, and only the manifest's
   // stored_bytes is set.
   bool plain = false;
@@ -92,14 +92,12 @@ Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::stri
 // Finds one backup by its own folder, or the newest good one below FOLDER by "FOLDER/latest" or
 // "latest", or a snapshot file by its key. now: nullopt: by the machine's clock.
 //
-// Errors in Stage::kBackup: kNotFound, with what is missing; kDataLoss for a damaged manifest;
-// kAlreadyExists if "latest" could mean several clusters of one name (cluster_lineage.h). In
-// Stage::kStore the store's own, also if it does not give a manifest that may be the newest.
+// Errors: kNotFound, with what is missing; kDataLoss for a damaged manifest;
+// kAlreadyExists if "latest" could mean several clusters of one name (cluster_lineage.h). The
+// store's own, also if it does not give a manifest that may be the newest.
 //
 // The newest is the one with the latest time. If that time is still to come, a clock was wrong, and
 // the backup is the newest only if its revision says so.
-Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location, Stage& stage,
-                   std::optional<std::chrono::system_clock::time_point> now = {});
 Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
                    std::optional<std::chrono::system_clock::time_point> now = {});
 
@@ -123,9 +121,7 @@ Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
                    const std::string& text);
 
 // Deletes the manifest first, so that an interrupted deletion leaves no listed backup. Ok when
-// there was none. Errors: kFailedPrecondition when the folder contains other objects, in
-// Stage::kArguments.
-Status Delete(objectstore::ObjectStore& store, const std::string& location, Stage& stage);
+// there was none. Errors: kFailedPrecondition when the folder contains other objects.
 Status Delete(objectstore::ObjectStore& store, const std::string& location);
 
 // Retention: which backups of a cluster stay. The rules hold for each cluster by itself.

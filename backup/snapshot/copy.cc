@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/timeline.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
@@ -39,8 +40,7 @@ Result<bool> Has(objectstore::ObjectStore& store, const std::string& key, const 
 }
 
 Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::string& key,
-            objectstore::ObjectStore& to, codec::RateLimiter& limiter, const Watcher& watcher,
-            Stage& stage) {
+            objectstore::ObjectStore& to, codec::RateLimiter& limiter, const Watcher& watcher) {
   auto upload = TRY(to.BeginUpload(key));
   std::uint64_t done = 0;
   const auto send = [&](std::string_view bytes) -> Status {
@@ -51,10 +51,9 @@ Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::strin
   };
   const bool good = TRY(Matches(from, key, entry.manifest, send));
   if (!good) {
-    stage = Stage::kBackup;
-    return Error{Code::kDataLoss,
-                 "backup " + from.AddressOf(entry.location) +
-                     " is damaged: its snapshot does not match its manifest; it was not copied"};
+    return failure::Damaged(
+        "backup " + from.AddressOf(entry.location) +
+        " is damaged: its snapshot does not match its manifest; it was not copied");
   }
   TRY(upload->Finish());
   if (TRY(Has(to, key, entry.manifest, limiter))) return {};
@@ -65,7 +64,7 @@ Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::strin
 // it is not mistaken for a backup. An intact backup that differs is left alone, because it may be
 // the source that was modified.
 Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& location,
-                        const std::string& manifest, Stage& stage) {
+                        const std::string& manifest) {
   const std::string description = location + "/" + std::string(kManifestName);
   const auto there = objectstore::GetComplete(to, description, kManifestBytesMax);
   if (!there.ok() && there.error().code == Code::kNotFound) return false;
@@ -75,10 +74,9 @@ Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& locatio
   const auto parsed = ParseManifest(*there);
   if (parsed.ok() && info.ok() && info->size == parsed->stored_bytes) {
     if (*there == manifest) return true;
-    stage = Stage::kBackup;
-    return Error{Code::kDataLoss, to.AddressOf(location) +
-                                      " already exists and differs from the source backup: one of "
-                                      "the two was modified. Verify both; nothing was copied"};
+    return failure::Damaged(to.AddressOf(location) +
+                            " already exists and differs from the source backup: one of "
+                            "the two was modified. Verify both; nothing was copied");
   }
   TRY(to.Delete(description));
   return false;
@@ -88,15 +86,14 @@ Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& locatio
 
 Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
                     objectstore::ObjectStore& to, codec::RateLimiter& limiter,
-                    const Watcher& watcher, Stage& stage) {
+                    const Watcher& watcher) {
   const std::string key = entry.location + "/" + std::string(kSnapshotName);
   const std::string description = entry.location + "/" + std::string(kManifestName);
-  stage = Stage::kStore;
   const std::string manifest = TRY(objectstore::GetComplete(from, description, kManifestBytesMax));
   TRY(CopyTimelines(from, FolderAbove(entry.location), to));
-  if (TRY(IsComplete(to, entry.location, manifest, stage))) return Copied::kWasComplete;
+  if (TRY(IsComplete(to, entry.location, manifest))) return Copied::kWasComplete;
   const bool had = TRY(Has(to, key, entry.manifest, limiter));
-  if (!had) TRY(Send(from, entry, key, to, limiter, watcher, stage));
+  if (!had) TRY(Send(from, entry, key, to, limiter, watcher));
   TRY(PutManifest(to, description, manifest));
   // DeleteIncompleteBackups may have deleted the existing snapshot as abandoned.
   const auto left = to.Head(key);

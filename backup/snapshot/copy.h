@@ -10,7 +10,6 @@
 #include "backup/codec/rate_limiter.h"
 #include "backup/objectstore/aws_settings.h"
 #include "backup/snapshot/catalog.h"
-#include "backup/snapshot/report.h"
 #include "backup/snapshot/save.h"
 
 namespace quorate::backup::snapshot {
@@ -24,7 +23,7 @@ enum class Copied {
 // Errors: kDataLoss when the backup itself is damaged; those of both stores.
 Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
                     objectstore::ObjectStore& to, codec::RateLimiter& limiter,
-                    const Watcher& watcher, Stage& stage);
+                    const Watcher& watcher);
 
 // The environment of the second store: QUORATE_TO_AWS_REGION overrides AWS_REGION, and so on. If
 // the second store has its own credentials, those of the first store are hidden.

@@ -4,6 +4,7 @@
 
 #include "backup/codec/inflater.h"
 #include "backup/codec/seal.h"
+#include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 
@@ -19,8 +20,7 @@ class SnapshotFile {
   explicit SnapshotFile(io::File& file) : file_(file) {}
 
   Status Write(std::string_view bytes) {
-    written_ = file_.Append(AsBytes(bytes));
-    if (!written_.ok()) return written_;
+    TRY(failure::Attribute(file_.Append(AsBytes(bytes)), failure::DiskReason));
     size_ += bytes.size();
     tail_ += bytes;
     if (tail_.size() > kDigestBytes) {
@@ -33,20 +33,17 @@ class SnapshotFile {
   // Adds the SHA-256 that a database copied from a data directory does not have.
   Status AddDigest() {
     hash_.Update(tail_);
-    return file_.Append(AsBytes(hash_.Finish()));
+    return failure::Attribute(file_.Append(AsBytes(hash_.Finish())), failure::DiskReason);
   }
   std::uint64_t size() const { return size_; }
   const std::string& tail() const { return tail_; }
   std::string Digest() { return hash_.Finish(); }
-  // The result of the last write: not ok when it was the disk that failed.
-  const Status& written() const { return written_; }
 
  private:
   io::File& file_;
   std::uint64_t size_ = 0;
   std::string tail_;
   Sha256 hash_;
-  Status written_;
 };
 
 // Unpacker: decrypts and decompresses what comes from the store.
@@ -72,8 +69,14 @@ class Unpacker {
   std::optional<codec::Opener> opener_;
 };
 
-Error Damaged(const std::string& why) {
-  return {Code::kDataLoss, why};
+using failure::Damaged;
+
+// The key has opened the manifest, so a snapshot that names another one is damaged too.
+Status AsDamage(Status unpacked) {
+  if (unpacked.ok()) return unpacked;
+  const Error& error = unpacked.error();
+  const bool damaged = error.reason.empty() || error.reason == backup_contract::kReasonKeyMissing;
+  return damaged ? Damaged(error.message) : error;
 }
 
 std::string Differs(const std::string& what, const std::string& found,
@@ -83,7 +86,7 @@ std::string Differs(const std::string& what, const std::string& found,
 
 // Reads the object to its end, and compares it with the manifest if there is one.
 Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotFile& snapshot,
-                  const Watcher& watcher, Stage& stage) {
+                  const Watcher& watcher) {
   const Manifest& manifest = entry.manifest;
   const std::string key =
       entry.plain ? entry.location : entry.location + "/" + std::string(kSnapshotName);
@@ -91,16 +94,14 @@ Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotF
   Sha256 stored;
   std::uint64_t done = 0;
   Status unpacked;
-  stage = Stage::kStore;
   Status read = store.Read(key, 0, [&](std::string_view bytes) -> Status {
     stored.Update(bytes);
     done += bytes.size();
     watcher(done, manifest.stored_bytes);
-    unpacked = unpacker.Write(bytes);
+    unpacked = AsDamage(unpacker.Write(bytes));
     return unpacked;
   });
   if (unpacked.ok() && !read.ok() && read.error().code != Code::kNotFound) return read;
-  stage = Stage::kBackup;
   if (!unpacked.ok()) return unpacked;
   if (!read.ok()) return Damaged(std::string(kSnapshotName) + " is missing");
   // A store may unpack a file that was uploaded with "Content-Encoding: gzip". A snapshot file has
@@ -113,7 +114,7 @@ Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotF
   if (!entry.plain && digest != manifest.sha256) {
     return Damaged(Differs("its SHA-256", digest, manifest.sha256));
   }
-  return unpacker.Finish();
+  return AsDamage(unpacker.Finish());
 }
 
 Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
@@ -126,14 +127,13 @@ Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
 }
 
 // Source: etcd etcdutl/snapshot/v3_snapshot.go (how a file shows that it ends with its SHA-256).
-Status CheckPlain(SnapshotFile& snapshot, Stage& stage) {
+Status CheckPlain(SnapshotFile& snapshot) {
   const std::uint64_t rest = snapshot.size() % kSectorBytes;
   if (snapshot.size() < kSectorBytes || (rest != 0 && rest != kDigestBytes)) {
     return Damaged("it is not an etcd snapshot, or it is truncated: it has " +
                    std::to_string(snapshot.size()) + " bytes");
   }
   if (rest == 0) {
-    stage = Stage::kDisk;
     return snapshot.AddDigest();
   }
   if (snapshot.Digest() == snapshot.tail()) return {};
@@ -141,11 +141,10 @@ Status CheckPlain(SnapshotFile& snapshot, Stage& stage) {
 }
 
 Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& file,
-                 const Watcher& watcher, Stage& stage) {
-  stage = Stage::kBackup;
+                 const Watcher& watcher) {
   if (entry.manifest.encrypted() && !entry.key.has_value()) {
-    return Error{Code::kFailedPrecondition, "encrypted backup " + store.AddressOf(entry.location) +
-                                                " needs key \"" + entry.manifest.key + "\""};
+    return failure::KeyMissing("encrypted backup " + store.AddressOf(entry.location) +
+                               " needs key \"" + entry.manifest.key + "\"");
   }
   SnapshotFile snapshot(file);
   Status good;
@@ -153,29 +152,24 @@ Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& 
     good = Damaged("its manifest belongs to another backup, taken " + entry.manifest.created +
                    " at revision " + std::to_string(entry.manifest.revision));
   }
-  if (good.ok()) good = ReadObject(store, entry, snapshot, watcher, stage);
-  if (!snapshot.written().ok()) {
-    stage = Stage::kDisk;
-    return snapshot.written();
-  }
+  if (good.ok()) good = ReadObject(store, entry, snapshot, watcher);
   if (good.ok()) {
-    good = entry.plain ? CheckPlain(snapshot, stage) : CheckDatabase(entry.manifest, snapshot);
+    good = entry.plain ? CheckPlain(snapshot) : CheckDatabase(entry.manifest, snapshot);
   }
-  if (!good.ok() && stage == Stage::kBackup) {
+  if (!good.ok() && failure::IsDamage(good.error())) {
     return DamagedBackup(store, entry, good.error().message);
   }
   TRY(Status(good));
-  stage = Stage::kDisk;
-  return file.Sync();
+  return failure::Attribute(file.Sync(), failure::DiskReason);
 }
 
 }  // namespace
 
 Status Fetch(objectstore::ObjectStore& store, const Entry& entry, io::Disk& disk,
-             const std::string& path, const Watcher& watcher, Stage& stage) {
-  stage = Stage::kDisk;
-  auto file = TRY(disk.Open(path, io::OpenMode::kTruncate));
-  Status done = FetchInto(store, entry, *file, watcher, stage);
+             const std::string& path, const Watcher& watcher) {
+  auto file =
+      TRY(failure::Attribute(disk.Open(path, io::OpenMode::kTruncate), failure::DiskReason));
+  Status done = FetchInto(store, entry, *file, watcher);
   if (!done.ok()) {
     file.reset();
     const Status removed = disk.Remove(path);

@@ -15,13 +15,12 @@
 #include <string>
 
 #include "backup/snapshot/catalog.h"
-#include "backup/snapshot/report.h"
 #include "backup/snapshot/save.h"
 #include "foundation/io/disk.h"
 
 namespace quorate::backup::snapshot {
 
 Status Fetch(objectstore::ObjectStore& store, const Entry& entry, io::Disk& disk,
-             const std::string& path, const Watcher& watcher, Stage& stage);
+             const std::string& path, const Watcher& watcher);
 
 }  // namespace quorate::backup::snapshot

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/codec/hex_text.h"
+#include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/json_text.h"
 
@@ -17,7 +18,7 @@ constexpr std::string_view kCipher = "AES-256-GCM";
 constexpr std::string_view kSealedLine = "\"sealed\": \"";
 
 Error NotAManifest(const std::string& why) {
-  return {Code::kDataLoss, std::string(kManifestName) + " cannot be read: " + why};
+  return failure::Damaged(std::string(kManifestName) + " cannot be read: " + why);
 }
 
 // A part of the object, or `missing`. Returns a reference, because copying would recurse as deeply
@@ -220,8 +221,7 @@ Result<Manifest> ParseManifest(std::string_view text) {
     const std::string format = json.value("format", "");
     if (format != kFormat && format != kEncryptedFormat) {
       if (format.starts_with("quorate.dev/backup/")) {
-        return Error{Code::kUnimplemented,
-                     "the backup has format " + format + ": use a newer quoratectl"};
+        return failure::Unsupported("the backup has format " + format + ": use a newer quoratectl");
       }
       return NotAManifest("it does not say \"format\": \"" + std::string(kFormat) + "\"");
     }
@@ -258,7 +258,7 @@ Result<Manifest> OpenManifest(std::string_view text, const codec::SealKey& key) 
   }
   auto secret = codec::Open(key, open, *sealed);
   if (!secret.ok() && secret.error().code == Code::kDataLoss) {
-    return Error{Code::kDataLoss, std::string(kManifestName) + " was changed after it was written"};
+    return failure::Damaged(std::string(kManifestName) + " was changed after it was written");
   }
   if (!secret.ok()) return secret.error();
   const Result<Json> parsed = ParseOrderedJson(*secret);

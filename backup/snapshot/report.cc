@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::backup::snapshot {
@@ -17,85 +18,7 @@ std::string Line(const Json& json) {
   return DumpJson(json) + "\n";
 }
 
-std::string StoreReason(Code code) {
-  switch (code) {
-    case Code::kPermissionDenied:
-      return backup_contract::kReasonAccessDenied;
-    case Code::kNotFound:
-      return backup_contract::kReasonBucketNotFound;
-    case Code::kResourceExhausted:
-      return backup_contract::kReasonStoreFull;
-    case Code::kUnavailable:
-    case Code::kDeadlineExceeded:
-      return backup_contract::kReasonStoreUnreachable;
-    case Code::kInvalidArgument:
-      return backup_contract::kReasonInvalidStore;
-    case Code::kFailedPrecondition:
-      return backup_contract::kReasonClockWrong;
-    default:
-      return backup_contract::kReasonStoreFailed;
-  }
-}
-
-// Only a failed checksum or parse is damage.
-std::string BackupReason(Code code) {
-  switch (code) {
-    case Code::kDataLoss:
-      return backup_contract::kReasonBackupDamaged;
-    case Code::kNotFound:
-      return backup_contract::kReasonBackupNotFound;
-    case Code::kFailedPrecondition:
-      return backup_contract::kReasonKeyMissing;
-    case Code::kUnauthenticated:
-      return backup_contract::kReasonNotEncrypted;
-    case Code::kUnimplemented:
-      return backup_contract::kReasonUnsupportedFormat;
-    case Code::kAlreadyExists:
-      return backup_contract::kReasonAmbiguousSource;
-    case Code::kAborted:
-      return backup_contract::kReasonTimelineMismatch;
-    case Code::kInvalidArgument:
-    case Code::kOutOfRange:
-      return backup_contract::kReasonInvalidArguments;
-    default:
-      return StoreReason(code);
-  }
-}
-
-std::string ClusterReason(Code code) {
-  switch (code) {
-    case Code::kPermissionDenied:
-    case Code::kUnauthenticated:
-      return backup_contract::kReasonClusterAccessDenied;
-    case Code::kUnavailable:
-    case Code::kDeadlineExceeded:
-      return backup_contract::kReasonClusterUnreachable;
-    case Code::kDataLoss:
-      return backup_contract::kReasonSnapshotInterrupted;
-    default:
-      return backup_contract::kReasonClusterFailed;
-  }
-}
-
 }  // namespace
-
-std::string ReasonOf(Stage stage, Code code) {
-  switch (stage) {
-    case Stage::kArguments:
-      return backup_contract::kReasonInvalidArguments;
-    case Stage::kCluster:
-      return ClusterReason(code);
-    case Stage::kStore:
-      return StoreReason(code);
-    case Stage::kBackup:
-      return BackupReason(code);
-    case Stage::kDisk:
-      break;
-  }
-  if (code == Code::kFailedPrecondition) return backup_contract::kReasonDirectoryInUse;
-  return code == Code::kResourceExhausted ? backup_contract::kReasonDiskFull
-                                          : backup_contract::kReasonDiskFailed;
-}
 
 std::string SuccessReport(const std::string& location, const Manifest& manifest,
                           const std::vector<std::pair<std::string, std::string>>& more) {
@@ -118,9 +41,9 @@ std::string SuccessReport(const std::string& location, const Manifest& manifest,
   return Line(json);
 }
 
-std::string FailureReport(Stage stage, const Error& error) {
+std::string FailureReport(const Error& error) {
   return Line({{backup_contract::kOkField, false},
-               {backup_contract::kReasonField, ReasonOf(stage, error.code)},
+               {backup_contract::kReasonField, failure::ReasonOf(error)},
                {backup_contract::kMessageField, error.message.substr(0, kMessageBytesMax)}});
 }
 

@@ -2,9 +2,6 @@
 //
 //   {"ok":true,"location":"ns/db/uid/20261121T084300Z-42-9f3c01ab","revision":42,...}
 //   {"ok":false,"reason":"StoreUnreachable","message":"..."}
-//
-// A Stage says which part was at work when a command failed. Stage and error code together give the
-// reason, a single word by which programs and people can decide what to do.
 #pragma once
 
 #include <cstdint>
@@ -17,21 +14,10 @@
 
 namespace quorate::backup::snapshot {
 
-enum class Stage {
-  kArguments,  // the command line
-  kCluster,    // a member
-  kStore,      // the object store
-  kBackup,     // the content of the store
-  kDisk,       // files on this machine
-};
-
-// "StoreUnreachable", "AccessDenied", "BackupDamaged", ...
-std::string ReasonOf(Stage stage, Code code);
-
 // For a success without a backup, such as a deletion, pass "" as location.
 std::string SuccessReport(const std::string& location, const Manifest& manifest,
                           const std::vector<std::pair<std::string, std::string>>& more = {});
-std::string FailureReport(Stage stage, const Error& error);
+std::string FailureReport(const Error& error);
 
 // "leases (3), users (2) and roles (1)". REQUIRES: there is at least one.
 std::string ListOf(const std::vector<std::pair<std::string, std::uint64_t>>& counts);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup/codec/read_ahead.h"
+#include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/incomplete_backups.h"
@@ -74,7 +75,8 @@ Error IncompleteSnapshot(const Manifest& manifest, const std::string& defect) {
           "member " + (manifest.member.empty() ? manifest.member_id : manifest.member) +
               " sent an incomplete snapshot, so nothing was stored: " + defect +
               "; take the backup from another member. If only this one fails, replace it; if all "
-              "do, the cluster was restored from an incomplete snapshot: compact its history"};
+              "do, the cluster was restored from an incomplete snapshot: compact its history",
+          backup_contract::kReasonClusterFailed};
 }
 
 // Reads through the member, which first catches up with the leader, and returns its revision then;
@@ -153,13 +155,14 @@ Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, co
           ", and the newest backup of its cluster, " + newest.location + ", has revision " +
           std::to_string(newest.manifest.revision) +
           ": the member lags behind, or the cluster has lost data. Try again with all members as "
-          "--endpoints; if the cluster was rolled back on purpose, add --allow-lower-revision"};
+          "--endpoints; if the cluster was rolled back on purpose, add --allow-lower-revision",
+      backup_contract::kReasonClusterFailed};
 }
 
 // Passes the snapshot from the member through zstd, encryption and SHA-256 to the store.
 Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
                     objectstore::Upload& upload, Manifest& manifest, const SaveOptions& options,
-                    const Watcher& watcher, Stage& stage) {
+                    const Watcher& watcher) {
   Sha256 stored;
   const codec::Sink send = [&](std::string_view bytes) -> Status {
     if (options.limiter != nullptr) TRY(options.limiter->Acquire(bytes.size()));
@@ -174,26 +177,23 @@ Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
       options.compression_level);
   codec::ReadAhead ahead([&](std::string_view bytes) { return compressor.Write(bytes); });
   std::uint64_t done = 0;
-  stage = Stage::kCluster;
   InventoryCollector questions(client, endpoint);
   questions.CollectBefore();
   offline::StreamCompleteness completeness(manifest.content());
-  auto summary = TRY(etcdclient::FetchSnapshot(
-      client, endpoint, [&](std::string_view chunk, std::uint64_t remaining) -> Status {
-        if (options.interrupted && options.interrupted()) {
-          return Error{Code::kCancelled, "interrupted: nothing was stored"};
-        }
-        questions.CollectAfter();
-        if (Status read = completeness.Write(chunk); !read.ok()) return read;
-        done += chunk.size();
-        watcher(done, done + remaining);
-        Status written = ahead.Write(chunk);
-        if (!written.ok()) stage = Stage::kStore;
-        return written;
-      }));
+  const auto receive = [&](std::string_view chunk, std::uint64_t remaining) -> Status {
+    if (options.interrupted && options.interrupted()) {
+      return Error{Code::kCancelled, "interrupted: nothing was stored"};
+    }
+    questions.CollectAfter();
+    if (Status read = completeness.Write(chunk); !read.ok()) return read;
+    done += chunk.size();
+    watcher(done, done + remaining);
+    return failure::Attribute(ahead.Write(chunk), failure::StoreReason);
+  };
+  const auto summary = TRY(failure::Attribute(etcdclient::FetchSnapshot(client, endpoint, receive),
+                                              failure::ClusterReason));
   if (const auto defect = completeness.Finish().defect)
     return IncompleteSnapshot(manifest, *defect);
-  stage = Stage::kStore;
   TRY(ahead.Finish());
   TRY(compressor.Finish());
   if (sealer.has_value()) TRY(sealer->Finish());
@@ -218,21 +218,18 @@ Status CheckSize(objectstore::ObjectStore& store, const std::string& object, std
 }  // namespace
 
 Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
-                   const SaveOptions& options, system_clock::time_point now, const Watcher& watcher,
-                   Stage& stage) {
-  stage = Stage::kCluster;
+                   const SaveOptions& options, system_clock::time_point now,
+                   const Watcher& watcher) {
   const io::RealClock clock;
   const auto begin = clock.Now();
   const Source source = TRY(ChooseSource(client, options.from_leader));
   Saved saved;
   Manifest& manifest = saved.manifest;
   manifest = DescribeSource(source, options);
-  stage = Stage::kStore;
   const StoredTimeline timeline = TRY(CurrentTimeline(store, FolderOf(manifest), options));
   manifest.timeline = timeline.id;
   if (!options.allow_lower_revision) {
     const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline));
-    stage = Stage::kCluster;
     if (newest) TRY(CheckRevision(client, source.endpoint, *newest, manifest));
   }
   // A return to a time takes a backup that was made before. So this must not be before the
@@ -245,15 +242,15 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
   const std::string object = saved.location + "/" + std::string(kSnapshotName);
   const std::string description = saved.location + "/" + std::string(kManifestName);
 
-  stage = Stage::kStore;
   auto upload = TRY(store.BeginUpload(object));
-  Status sent = SendSnapshot(client, source.endpoint, *upload, manifest, options, watcher, stage);
+  Status sent = SendSnapshot(client, source.endpoint, *upload, manifest, options, watcher);
   if (!sent.ok()) {
-    if (sent.error().code == Code::kCancelled) stage = Stage::kCluster;  // the store did not fail
-    return std::move(sent).error();
+    Error error = std::move(sent).error();
+    // The store did not fail.
+    if (error.code == Code::kCancelled) error.reason = backup_contract::kReasonClusterFailed;
+    return error;
   }
   NoteHash(client, source.endpoint, manifest);
-  stage = Stage::kStore;
   Status written = upload->Finish();
   if (written.ok()) written = CheckSize(store, object, manifest.stored_bytes);
   if (written.ok()) {
@@ -288,7 +285,9 @@ Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader) {
       best = Source{endpoint, "", std::move(status).value()};
     }
   }
-  if (!best) return last.value_or(Error{Code::kInvalidArgument, "no endpoint was given"});
+  if (!best)
+    return failure::Attribute(last.value_or(Error{Code::kInvalidArgument, "no endpoint was given"}),
+                              failure::ClusterReason);
   const auto members = client.MemberList(false, {.endpoint = best->endpoint});
   if (members.ok()) {
     for (const auto& member : members->members()) {

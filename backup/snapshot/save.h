@@ -31,7 +31,6 @@
 #include "backup/contract/contract.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/manifest.h"
-#include "backup/snapshot/report.h"
 #include "foundation/base/result.h"
 #include "foundation/etcdclient/client.h"
 
@@ -67,11 +66,10 @@ struct Saved {
   Manifest manifest;
 };
 
-// `now`: the time of this call. The backup's time is that at which its revision was known. After a
-// failure, `stage` tells which part failed.
+// `now`: the time of this call. The backup's time is that at which its revision was known.
 Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
                    const SaveOptions& options, std::chrono::system_clock::time_point now,
-                   const Watcher& watcher, Stage& stage);
+                   const Watcher& watcher);
 
 // Chooses the member to read from: a healthy follower with the highest applied index; otherwise the
 // leader; otherwise any member that answers. from_leader: prefers the leader.

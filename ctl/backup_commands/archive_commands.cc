@@ -9,6 +9,7 @@
 #include "backup/archive/archiver.h"
 #include "backup/archive/segment_keys.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "ctl/backup_commands/archive_status_server.h"
 #include "ctl/backup_commands/second_store.h"
 #include "ctl/output/format.h"
@@ -18,7 +19,6 @@ namespace quorate::ctl::backup_commands {
 namespace {
 
 using backup::snapshot::ArchiveTime;
-using backup::snapshot::Stage;
 using std::chrono::milliseconds;
 
 // How long a stopping archiver waits for its last changes to reach the second store.
@@ -54,13 +54,12 @@ cli::Exit TrimOnce(cli::Session& session, BackupRun& run, const BackupFlags& fla
   const backup::archive::ArchiveOptions options = OptionsOf(flags, own);
   const std::string folder = backup::archive::ClusterFolder(options, "");
   if (folder.empty()) {
-    return run.Failed({Code::kInvalidArgument,
-                       "--trim needs the same --cluster-namespace, --cluster-name and "
-                       "--cluster-uid as backup save"});
+    return run.Failed(backup::failure::BadArguments(
+        "--trim needs the same --cluster-namespace, --cluster-name and "
+        "--cluster-uid as backup save"));
   }
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = Stage::kStore;
   auto contents = backup::archive::ReadContents(**store, folder);
   if (!contents.ok()) return run.Failed(contents.error());
   static_cast<void>(  // the credentials may not allow this
@@ -135,12 +134,13 @@ Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags&
 cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const ArchiveFlags& own) {
   BackupRun run(session, flags);
   if (own.keep_for.count() != 0 && own.keep_for < std::chrono::hours(1)) {
-    return run.Failed({Code::kInvalidArgument, "--keep-for must be at least 1h, such as 720h"});
+    return run.Failed(
+        backup::failure::BadArguments("--keep-for must be at least 1h, such as 720h"));
   }
   if (own.trim) return TrimOnce(session, run, flags, own);
   if (own.interval < milliseconds(100) || own.segment_bytes == 0) {
-    return run.Failed(
-        {Code::kInvalidArgument, "--interval must be at least 100ms, --segment-bytes at least 1"});
+    return run.Failed(backup::failure::BadArguments(
+        "--interval must be at least 100ms, --segment-bytes at least 1"));
   }
   backup::archive::ArchiveOptions options = OptionsOf(flags, own);
   const Status completed = CompleteOptions(run, session, flags, options);
@@ -153,11 +153,14 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
   auto survey_store = run.OpenStore();
   if (!survey_store.ok()) return run.Failed(survey_store.error());
   const auto client = session.Client();
-  if (!client.ok()) return run.Failed(client.error());
+  if (!client.ok())
+    return run.Failed(backup::failure::Attribute(client.error(), backup::failure::ArgumentReason));
   std::unique_ptr<ArchiveStatusServer> status_server;
   if (!own.listen.empty()) {
     auto started = ArchiveStatusServer::Start(own.listen, session.clock());
-    if (!started.ok()) return run.Failed(started.error());
+    if (!started.ok())
+      return run.Failed(
+          backup::failure::Attribute(started.error(), backup::failure::ArgumentReason));
     status_server = std::move(started).value();
   }
   auto second = SecondArchive::Open(run, session, flags, options.keep_for);
@@ -186,7 +189,6 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
       [&](const std::string& object, ArchiveTime until) { second->Enqueue(object, until); },
       [&] { second->RequestComparison(); }};
   backup::archive::Archiver archiver(**client, **store, session.clock(), std::move(options), hooks);
-  run.stage = Stage::kStore;
   const Status done = archiver.Run();
   second->Finish();
   return done.ok() ? run.Done(backup::snapshot::SuccessReport("", {})) : run.Failed(done.error());
@@ -235,7 +237,6 @@ cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = Stage::kStore;
   auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
   if (!contents.ok()) return run.Failed(contents.error());
   const Status checked = ExcludeMissingKeys(session, run, flags, **store, *contents);
@@ -261,7 +262,6 @@ cli::Exit PrintCatalog(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = Stage::kStore;
   const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
   if (!contents.ok()) return run.Failed(contents.error());
   session.out() << backup::archive::CatalogJson(*contents);

@@ -4,6 +4,7 @@
 
 #include "backup/archive/archive_orphans.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/cluster_lineage.h"
@@ -21,15 +22,13 @@
 namespace quorate::ctl::backup_commands {
 namespace {
 
-using backup::snapshot::Stage;
-
 // A recovery starts a timeline, whose record cannot be changed. So a mistyped date is refused.
 Result<backup::snapshot::ArchiveTime> ReadRecoveredAt(const cli::Session& session,
                                                       const std::string& text) {
   auto time = backup::snapshot::ParseArchiveTime(text);
   if (!time.ok()) return Annotate(time.error(), "--recovered-at");
   if (*time <= session.clock().WallNow() + std::chrono::hours(1)) return time;
-  return Error{Code::kInvalidArgument, "--recovered-at: " + text + " is in the future"};
+  return backup::failure::BadArguments("--recovered-at: " + text + " is in the future");
 }
 
 // The backup has succeeded, so a store that does not answer this question fails nothing.
@@ -55,7 +54,7 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   if (options.compression_level < 1 ||
       options.compression_level > backup::codec::kCompressionLevelMax) {
     return run.Failed(
-        {Code::kInvalidArgument, "--compression-level must be a number from 1 to 19"});
+        backup::failure::BadArguments("--compression-level must be a number from 1 to 19"));
   }
   if (!flags.recovered_at.empty()) {
     const auto recovered = ReadRecoveredAt(session, flags.recovered_at);
@@ -74,7 +73,8 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
   const auto client = session.Client();
-  if (!client.ok()) return run.Failed(client.error());
+  if (!client.ok())
+    return run.Failed(backup::failure::Attribute(client.error(), backup::failure::ArgumentReason));
   // From here on a signal ends the backup, and the bytes already sent are discarded.
   session.CatchSignals();
   options.interrupted = [&session] { return session.Interrupted(); };
@@ -82,7 +82,7 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   const auto saved = [&] {
     cli::ProgressLine progress(session, "Backing up");
     return backup::snapshot::Save(**client, **store, options, session.clock().WallNow(),
-                                  Show(progress), run.stage);
+                                  Show(progress));
   }();
   if (!saved.ok()) return run.Failed(saved.error());
   const backup::snapshot::Manifest& manifest = saved->manifest;
@@ -136,7 +136,6 @@ cli::Exit ListBackups(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = Stage::kStore;
   const auto entries = backup::snapshot::List(**store, FolderOf(flags));
   if (!entries.ok()) return run.Failed(entries.error());
   if (entries->empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
@@ -165,11 +164,10 @@ cli::Exit DeleteBackup(cli::Session& session, const BackupFlags& flags) {
   const auto location = run.Location();
   if (!location.ok()) return run.Failed(location.error());
   if (*location == "latest" || location->ends_with("/latest")) {
-    return run.Failed(
-        {Code::kInvalidArgument,
-         "delete needs the exact LOCATION of a backup, as printed by \"backup list\""});
+    return run.Failed(backup::failure::BadArguments(
+        "delete needs the exact LOCATION of a backup, as printed by \"backup list\""));
   }
-  const Status deleted = backup::snapshot::Delete(**store, *location, run.stage);
+  const Status deleted = backup::snapshot::Delete(**store, *location);
   if (!deleted.ok()) return run.Failed(deleted.error());
   session.out() << "Backup " << *location << " deleted\n";
   DeleteArchiveBeside(session, **store, *location);
@@ -183,19 +181,18 @@ cli::Exit RetainBackups(cli::Session& session, const BackupFlags& flags) {
   if (!flags.max_age.empty()) {
     const auto age = quorate::ParseDuration(flags.max_age);
     if (!age.ok()) {
-      return run.Failed({Code::kInvalidArgument,
-                         "--max-age \"" + flags.max_age + "\" is not a duration such as 720h"});
+      return run.Failed(backup::failure::BadArguments("--max-age \"" + flags.max_age +
+                                                      "\" is not a duration such as 720h"));
     }
     retention.max_age = std::chrono::floor<std::chrono::seconds>(*age);
   }
   if (flags.words.size() != 1 || (retention.keep_last == 0 && !retention.max_age.has_value())) {
-    return run.Failed({Code::kInvalidArgument,
-                       "backup retain needs a FOLDER with backups and --keep-last, --max-age or "
-                       "both"});
+    return run.Failed(backup::failure::BadArguments(
+        "backup retain needs a FOLDER with backups and --keep-last, --max-age or "
+        "both"));
   }
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = Stage::kStore;
   const auto entries = backup::snapshot::List(**store, FolderOf(flags));
   if (!entries.ok()) return run.Failed(entries.error());
   for (const auto& location :

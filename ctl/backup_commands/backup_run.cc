@@ -2,86 +2,77 @@
 
 #include <ostream>
 
+#include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
 
 namespace quorate::ctl::backup_commands {
 namespace {
 
-using backup::snapshot::Stage;
-
 // etcd gives this error the code of an invalid argument, so only its text identifies it.
 Error ExplainMissingUser(const Error& error) {
   if (!error.message.ends_with(errors::kUserNameEmpty)) return error;
   return {Code::kUnauthenticated,
-          error.message + "; the cluster has authentication enabled, so add --user"};
+          error.message + "; the cluster has authentication enabled, so add --user",
+          backup_contract::kReasonClusterAccessDenied};
 }
 
 }  // namespace
 
 Result<std::unique_ptr<backup::objectstore::ObjectStore>> BackupRun::OpenStore() {
-  TRY(session_.Settle());
+  TRY(backup::failure::Attribute(session_.Settle(), backup::failure::ArgumentReason));
   TRY(CheckKeyFlags());
-  return backup::objectstore::OpenStore(flags_.store, session_.disk(),
-                                        session_.doors().environment);
+  return backup::failure::Attribute(
+      backup::objectstore::OpenStore(flags_.store, session_.disk(), session_.doors().environment),
+      backup::failure::ArgumentReason);
 }
 
 Result<std::string> BackupRun::Location() {
   if (flags_.words.size() != 1) {
-    return Error{Code::kInvalidArgument,
-                 "expected one argument: the LOCATION of a backup, as printed by \"backup list\""};
+    return backup::failure::BadArguments(
+        "expected one argument: the LOCATION of a backup, as printed by \"backup list\"");
   }
   std::string location = flags_.words[0];
   while (location.ends_with('/')) location.pop_back();
-  TRY(backup::objectstore::CheckKey(location));
+  TRY(backup::failure::Attribute(backup::objectstore::CheckKey(location),
+                                 backup::failure::ArgumentReason));
   return location;
 }
 
 Result<backup::snapshot::Entry> BackupRun::Find(backup::objectstore::ObjectStore& store) {
   const std::string location = TRY(Location());
-  auto entry = backup::snapshot::Find(store, location, stage);
+  auto entry = backup::snapshot::Find(store, location);
   if (entry.ok() && !entry->doubt.empty()) session_.err() << entry->doubt << "\n";
-  if (entry.ok()) TRY(Unlock(store, *entry));
+  if (entry.ok()) TRY(backup::snapshot::Unlock(store, Keys(), *entry));
   return entry;
-}
-
-Status BackupRun::Unlock(backup::objectstore::ObjectStore& store, backup::snapshot::Entry& entry) {
-  stage = Stage::kStore;
-  Status unlocked = backup::snapshot::Unlock(store, Keys(), entry);
-  if (unlocked.ok()) return unlocked;
-  const Code code = unlocked.error().code;
-  const bool key = code == Code::kFailedPrecondition || code == Code::kUnauthenticated;
-  if (code == Code::kDataLoss || key) stage = Stage::kBackup;
-  if (code == Code::kInvalidArgument) stage = Stage::kArguments;
-  return unlocked;
 }
 
 Result<std::optional<backup::codec::SealKey>> BackupRun::NewKey() {
   TRY(CheckKeyFlags());
   if (!flags_.encryption_key.empty()) {
-    auto key = Keys().Read(flags_.encryption_key);
-    if (!key.ok() && key.error().code == Code::kFailedPrecondition) stage = Stage::kBackup;
-    return std::optional(TRY(std::move(key)));
+    return std::optional(TRY(Keys().Read(flags_.encryption_key)));
   }
   if (!flags_.keys.given()) return std::optional<backup::codec::SealKey>();
-  return Error{Code::kInvalidArgument,
-               "no key is selected for encryption: add --encryption-key=NAME, or omit "
-               "--encryption-keys and --encryption-key-command to store without encryption"};
+  return backup::failure::BadArguments(
+      "no key is selected for encryption: add --encryption-key=NAME, or omit "
+      "--encryption-keys and --encryption-key-command to store without encryption");
 }
 
 // With both flags, two keys with the same name would be ambiguous.
 Status BackupRun::CheckKeyFlags() const {
   if (flags_.keys.folder.empty() || flags_.keys.command.empty()) return {};
-  return Error{Code::kInvalidArgument,
-               "--encryption-keys and --encryption-key-command are mutually exclusive: use the one "
-               "that provides all keys"};
+  return backup::failure::BadArguments(
+      "--encryption-keys and --encryption-key-command are mutually exclusive: use the one "
+      "that provides all keys");
 }
 
 Result<std::vector<backup_contract::Timeline>> BackupRun::Timelines() const {
   const char* const variable = backup_contract::kTimelinesVariable;
   const std::string text = session_.doors().environment(variable).value_or("");
   auto timelines = backup_contract::ParseTimelines(text.empty() ? "[]" : text);
-  if (!timelines.ok()) return Annotate(timelines.error(), variable);
+  if (!timelines.ok())
+    return backup::failure::Attribute(Annotate(timelines.error(), variable),
+                                      backup::failure::ArgumentReason);
   for (const backup_contract::Timeline& timeline : *timelines) {
     const auto start = backup::snapshot::ParseArchiveTime(timeline.start);
     if (!start.ok()) return Annotate(start.error(), variable);
@@ -100,11 +91,13 @@ Result<backup::codec::RateLimiter> BackupRun::UploadLimiter() {
 }
 
 cli::Exit BackupRun::Failed(const Error& cause) {
-  const Error error = stage == Stage::kCluster ? ExplainMissingUser(cause) : cause;
-  std::string text = backup::snapshot::ReasonOf(stage, error.code) + ": " + error.message;
-  const Status written = WriteReport(backup::snapshot::FailureReport(stage, error));
+  const Error error = ExplainMissingUser(cause);
+  std::string text = backup::failure::ReasonOf(error) + ": " + error.message;
+  const Status written = WriteReport(backup::snapshot::FailureReport(error));
   if (!written.ok()) text += " (and " + written.error().message + ")";
-  return cli::Exit::Fail(stage == Stage::kArguments ? cli::kExitBadArguments : cli::kExitError,
+  return cli::Exit::Fail(error.reason == backup_contract::kReasonInvalidArguments
+                             ? cli::kExitBadArguments
+                             : cli::kExitError,
                          text);
 }
 

@@ -1,6 +1,6 @@
 // BackupFlags, BackupRun: the state that all `quoratectl backup` commands share.
 //
-// A BackupRun is one invocation of such a command. It tracks the current stage, and writes the
+// A BackupRun is one invocation of such a command. It writes the
 // report for the calling program.
 //
 // Thread: one.
@@ -55,8 +55,6 @@ class BackupRun {
   Result<std::string> Location();
   // The backup that the argument names, with the key that it needs.
   Result<backup::snapshot::Entry> Find(backup::objectstore::ObjectStore& store);
-  // Finds the key that the backup needs, if it is encrypted. Call it before the backup is fetched.
-  Status Unlock(backup::objectstore::ObjectStore& store, backup::snapshot::Entry& entry);
   // The key for new objects; nullopt: they are not encrypted.
   Result<std::optional<backup::codec::SealKey>> NewKey();
   // The cluster's timelines, as the operator passes them; empty: it passes none.
@@ -68,8 +66,6 @@ class BackupRun {
 
   cli::Exit Failed(const Error& cause);
   cli::Exit Done(const std::string& report);
-
-  backup::snapshot::Stage stage = backup::snapshot::Stage::kArguments;
 
  private:
   Status CheckKeyFlags() const;

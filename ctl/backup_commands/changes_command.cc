@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "backup/archive/store_contents.h"
+#include "backup/contract/failure.h"
 #include "backup/restore/change_search.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -38,9 +39,9 @@ Result<ArchiveTime> ParseTimeOrAge(const char* flag, const std::string& text, Ar
     return now - std::chrono::floor<std::chrono::milliseconds>(*age);
   }
   if (auto time = backup::snapshot::ParseArchiveTime(text); time.ok()) return time;
-  return Error{Code::kInvalidArgument, std::string(flag) + " \"" + text +
-                                           "\": expected a time such as 2026-12-24T02:30:00Z, or "
-                                           "an age such as 90m or 48h"};
+  return backup::failure::BadArguments(std::string(flag) + " \"" + text +
+                                       "\": expected a time such as 2026-12-24T02:30:00Z, or "
+                                       "an age such as 90m or 48h");
 }
 
 Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFlags& flags) {
@@ -48,10 +49,10 @@ Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFl
   const ArchiveTime from = TRY(ParseTimeOrAge("--since", flags.since, now));
   const ArchiveTime until = TRY(ParseTimeOrAge("--until", flags.until, now));
   if (until < from) {
-    return Error{Code::kInvalidArgument,
-                 "--until is before --since (" + flags.since + "); set an earlier --since"};
+    return backup::failure::BadArguments("--until is before --since (" + flags.since +
+                                         "); set an earlier --since");
   }
-  if (flags.limit == 0) return Error{Code::kInvalidArgument, "--limit must be at least 1"};
+  if (flags.limit == 0) return backup::failure::BadArguments("--limit must be at least 1");
   return ChangeQuery{flags.prefix, from, until, flags.deletions, flags.limit, flags.names};
 }
 
@@ -61,12 +62,12 @@ Status CheckOneArchive(const std::vector<backup::archive::ArchiveLine>& lines,
   for (const backup::archive::ArchiveLine& line : lines) folders.insert(line.folder);
   if (folders.size() == 1) return {};
   if (folders.empty()) {
-    return Error{Code::kNotFound, "no archive in " + flags.store.store +
-                                      (FolderOf(flags).empty() ? "" : " below " + FolderOf(flags)) +
-                                      "; changes are recorded only with continuous archiving"};
+    return backup::failure::NotFound("no archive in " + flags.store.store +
+                                     (FolderOf(flags).empty() ? "" : " below " + FolderOf(flags)) +
+                                     "; changes are recorded only with continuous archiving");
   }
-  return Error{Code::kInvalidArgument, "several clusters have an archive here; name one of " +
-                                           strings::Join(folders, ", ")};
+  return backup::failure::BadArguments("several clusters have an archive here; name one of " +
+                                       strings::Join(folders, ", "));
 }
 
 std::string TimeText(const FoundRevision& found) {
@@ -139,18 +140,16 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   BackupRun run(session, flags);
   if (flags.words.size() > 1) {
     return run.Failed(
-        {Code::kInvalidArgument, "expected at most one folder; use --prefix for keys"});
+        backup::failure::BadArguments("expected at most one folder; use --prefix for keys"));
   }
   const Result<ChangeQuery> query = MakeChangeQuery(session, own);
   if (!query.ok()) return run.Failed(query.error());
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  run.stage = backup::snapshot::Stage::kStore;
   const auto contents =
       backup::archive::ReadContents(**store, FolderOf(flags), {.with_backups = false});
   if (!contents.ok()) return run.Failed(contents.error());
   if (const Status one = CheckOneArchive(contents->lines, flags); !one.ok()) {
-    run.stage = backup::snapshot::Stage::kBackup;
     return run.Failed(one.error());
   }
   const auto make_pool = [&run](std::size_t segments) {
@@ -158,7 +157,7 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   };
   const auto changes = backup::restore::SearchChanges(
       contents->lines, *query,
-      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool, run.stage});
+      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
   if (!changes.ok()) return run.Failed(changes.error());
   const cli::Exit shown = session.Show(PrintChanges(session.style(), *changes));
   ArchiveTime end;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/objectstore/check_store.h"
 #include "ctl/backup_commands/backup_run.h"
 
@@ -17,9 +18,8 @@ cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
   const std::string name =
       flags.words.empty() ? backup::objectstore::MakeCheckName() : flags.words[0];
   if (const Status valid = backup::objectstore::CheckKey(name); !valid.ok()) {
-    return run.Failed(valid.error());
+    return run.Failed(backup::failure::Attribute(valid.error(), backup::failure::ArgumentReason));
   }
-  run.stage = backup::snapshot::Stage::kStore;
   const auto findings = backup::objectstore::CheckStore(**store, name);
   if (!findings.ok()) return run.Failed(findings.error());
   session.out() << "Objects can be written, read and listed at " << flags.store.store << "\n";
@@ -37,7 +37,6 @@ cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
     more.emplace_back(backup_contract::kClockAheadSecondsField, std::to_string(ahead));
   }
   if (!flags.encryption_key.empty()) {
-    run.stage = backup::snapshot::Stage::kArguments;
     const auto key = run.NewKey();
     if (!key.ok()) return run.Failed(key.error());
     session.out() << "Key " << flags.encryption_key << " can encrypt backups\n";

@@ -5,6 +5,7 @@
 
 #include "backup/archive/copy_archive.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/copy.h"
 #include "backup/snapshot/incomplete_backups.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -13,13 +14,11 @@
 namespace quorate::ctl::backup_commands {
 namespace {
 
-using backup::snapshot::Stage;
-
 Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenTarget(cli::Session& session,
                                                                      const BackupFlags& flags) {
   if (flags.to.store.empty()) {
-    return Error{Code::kInvalidArgument,
-                 "--to is missing: specify the destination store, in the same form as --store"};
+    return backup::failure::BadArguments(
+        "--to is missing: specify the destination store, in the same form as --store");
   }
   return TRY(OpenSecondStore(session, flags)).store;
 }
@@ -34,7 +33,7 @@ class Copying {
   Status One(const backup::snapshot::Entry& entry) {
     const auto copied = [&] {
       cli::ProgressLine progress(session_, "Copying");
-      return backup::snapshot::Copy(from_, entry, to_, limiter_, Show(progress), run_.stage);
+      return backup::snapshot::Copy(from_, entry, to_, limiter_, Show(progress));
     }();
     if (!copied.ok()) return copied.error();
     session_.out() << entry.location
@@ -62,15 +61,14 @@ class Copying {
 
   // Copies the archives below the folder.
   Status Archive(const std::string& folder) {
-    const auto copied = TRY(backup::archive::CopyArchive(from_, folder, to_, limiter_, run_.stage));
+    const auto copied = TRY(backup::archive::CopyArchive(from_, folder, to_, limiter_));
     if (copied.segments > 0) {
       session_.out() << copied.segments << " segments of the archive copied to "
                      << to_.AddressOf(folder) << "\n";
     }
     for (const std::string& problem : copied.damaged) session_.err() << problem << "\n";
     if (copied.damaged.empty()) return {};
-    run_.stage = Stage::kBackup;
-    return Error{Code::kDataLoss, copied.damaged.front() + ": it was not copied"};
+    return backup::failure::Damaged(copied.damaged.front() + ": it was not copied");
   }
 
   // Deletes what an earlier copy to the same folder left behind when it was killed.
@@ -94,13 +92,12 @@ class Copying {
 Result<backup::snapshot::Entry> FindCopied(cli::Session& session, BackupRun& run,
                                            backup::objectstore::ObjectStore& store) {
   const std::string location = TRY(run.Location());
-  auto entry = TRY(backup::snapshot::Find(store, location, run.stage));
+  auto entry = TRY(backup::snapshot::Find(store, location));
   if (!entry.doubt.empty()) session.err() << entry.doubt << "\n";
   if (!entry.plain) return entry;
-  run.stage = Stage::kArguments;
-  return Error{Code::kInvalidArgument, store.AddressOf(location) +
-                                           " is a single file and not a backup with a manifest: "
-                                           "copy it with the store's own tools"};
+  return backup::failure::BadArguments(store.AddressOf(location) +
+                                       " is a single file and not a backup with a manifest: "
+                                       "copy it with the store's own tools");
 }
 
 cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
@@ -124,7 +121,6 @@ cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
     copying.TidyUp(entry->location);
     return run.Done(backup::snapshot::SuccessReport(entry->location, entry->manifest));
   }
-  run.stage = Stage::kStore;
   const auto entries = backup::snapshot::List(**from, FolderOf(flags));
   if (!entries.ok()) return run.Failed(entries.error());
   Status copied = copying.All(*entries);
@@ -133,7 +129,6 @@ cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
     copied = copying.Archive(FolderOf(flags));
   }
   if (copied.ok() && !copying.skipped().ok()) {
-    run.stage = Stage::kBackup;
     copied = copying.skipped();
   }
   return copied.ok() ? run.Done(backup::snapshot::SuccessReport("", {}))

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/restore/key_restore.h"
 #include "backup/snapshot/fetch.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -19,7 +20,6 @@ namespace quorate::ctl::backup_commands {
 namespace {
 
 using backup::restore::KeyRestoreResult;
-using backup::snapshot::Stage;
 
 struct PutBackFlags {
   RestoreTargetFlags target{};
@@ -35,19 +35,19 @@ struct PutBackFlags {
 Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::string>& words,
                                                         const PutBackFlags& own) {
   if (words.size() < 2) {
-    return Error{Code::kInvalidArgument, "no keys specified: list them after LOCATION"};
+    return backup::failure::BadArguments("no keys specified: list them after LOCATION");
   }
   if (own.prefix && own.range) {
-    return Error{Code::kInvalidArgument, "--prefix and --range are mutually exclusive"};
+    return backup::failure::BadArguments("--prefix and --range are mutually exclusive");
   }
   std::vector<std::string> keys;
   for (std::size_t i = 1; i < words.size(); ++i) {
     const auto key = own.base64 ? DecodeBase64(words[i]) : std::optional(words[i]);
-    if (!key) return Error{Code::kInvalidArgument, "\"" + words[i] + "\" is not base64"};
+    if (!key) return backup::failure::BadArguments("\"" + words[i] + "\" is not base64");
     keys.push_back(*key);
   }
   if (own.range && keys.size() % 2 != 0) {
-    return Error{Code::kInvalidArgument, "--range takes pairs of keys: FROM UP-TO ..."};
+    return backup::failure::BadArguments("--range takes pairs of keys: FROM UP-TO ...");
   }
   std::vector<backup::offline::KeySpan> spans;
   for (std::size_t i = 0; i < keys.size(); ++i) {
@@ -60,8 +60,8 @@ Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::s
     }
     std::string& begin = spans.back().begin;
     if (begin.empty() && !own.prefix && !own.range) {
-      return Error{Code::kInvalidArgument,
-                   "a key must not be empty; --prefix \"\" selects all keys"};
+      return backup::failure::BadArguments(
+          "a key must not be empty; --prefix \"\" selects all keys");
     }
     if (begin.empty()) begin = etcdclient::kZeroKey;  // as the first key of a request
   }
@@ -111,32 +111,32 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
   if (!found.ok()) return run.Failed(found.error());
   backup::objectstore::ObjectStore& store = *found->store;
   const auto client = session.Client();
-  if (!client.ok()) return run.Failed(client.error());
+  if (!client.ok())
+    return run.Failed(backup::failure::Attribute(client.error(), backup::failure::ArgumentReason));
   const auto source = FindSource(run, session, *found, flags, own.target);
   if (!source.ok()) return run.Failed(source.error());
   const ScratchFile snapshot(session, flags.scratch, "put-back");
   const Status fetched = [&] {
     cli::ProgressLine progress(session, "Fetching");
     return backup::snapshot::Fetch(store, source->entry, session.disk(), snapshot.path(),
-                                   Show(progress), run.stage);
+                                   Show(progress));
   }();
   if (!fetched.ok()) return run.Failed(fetched.error());
-  run.stage = Stage::kBackup;
   // A key that the snapshot has lost would look like one that did not exist.
   const auto checked = backup::offline::CheckCompleteness(session.disk(), snapshot.path(),
                                                           source->entry.manifest.content());
-  if (!checked.ok()) return run.Failed(checked.error());
+  if (!checked.ok())
+    return run.Failed(backup::failure::Attribute(checked.error(), backup::failure::DatabaseReason));
   if (const auto& defect = checked->defect)
     return run.Failed(backup::snapshot::DamagedBackup(store, source->entry, *defect));
   const auto past = backup::offline::PastKeys::Read(session.disk(), snapshot.path(), options.keys,
                                                     source->later.get());
-  if (!past.ok()) return run.Failed(past.error());
-  run.stage = Stage::kCluster;
+  if (!past.ok())
+    return run.Failed(backup::failure::Attribute(past.error(), backup::failure::DatabaseReason));
   session.CatchSignals();  // from here on a signal ends the run between two transactions
   options.interrupted = session.doors().interrupted;
   const auto result = backup::restore::RestoreKeys(**client, *past, options);
   if (!result.ok()) {
-    if (result.error().code == Code::kFailedPrecondition) run.stage = Stage::kArguments;
     return run.Failed(result.error());
   }
   session.out() << DescribeResult(*result, own.dry_run);

@@ -49,9 +49,9 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
   const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
   const auto verified = [&] {
     cli::ProgressLine progress(session, "Verifying");
-    return backup::restore::Verify(
-        store, source->entry, session.disk(), flags.scratch.empty() ? temporary : flags.scratch,
-        flags.checksum_only, Show(progress), run.stage, source->later.get());
+    return backup::restore::Verify(store, source->entry, session.disk(),
+                                   flags.scratch.empty() ? temporary : flags.scratch,
+                                   flags.checksum_only, Show(progress), source->later.get());
   }();
   if (!verified.ok()) return run.Failed(verified.error());
   backup::snapshot::Manifest manifest = source->Restored();
@@ -87,7 +87,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
     const auto store = run.OpenStore();
     if (!store.ok()) return run.Failed(store.error());
     const auto kept = backup::restore::Restore(**store, {}, session.disk(), options,
-                                               /*keep_existing=*/true, {}, run.stage);
+                                               /*keep_existing=*/true, {});
     if (!kept.ok()) return run.Failed(kept.error());
     session.out() << options.data_directory << " already holds a member: left unchanged\n";
     return run.Done(backup::snapshot::SuccessReport("", {}, {{"skipped", "true"}}));
@@ -103,7 +103,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const auto result = [&] {
     cli::ProgressLine progress(session, "Restoring");
     return backup::restore::Restore(store, source->entry, session.disk(), options,
-                                    flags.skip_existing, Show(progress), run.stage);
+                                    flags.skip_existing, Show(progress));
   }();
   if (!result.ok()) return run.Failed(result.error());
   const std::string& location = source->entry.location;

@@ -52,7 +52,6 @@ Result<std::string> ExchangeRestoreReceipt(cli::Session& session,
 
 cli::Exit DoneWithReceipt(BackupRun& run, cli::Session& session,
                           backup::objectstore::ObjectStore& store, const std::string& report) {
-  run.stage = backup::snapshot::Stage::kStore;
   const auto restored_at = ExchangeRestoreReceipt(session, store);
   if (!restored_at.ok()) return run.Failed(restored_at.error());
   if (restored_at->empty()) return run.Done(report);

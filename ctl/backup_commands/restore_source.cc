@@ -5,6 +5,7 @@
 
 #include "backup/archive/restore_plan.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/cluster_lineage.h"
 #include "backup/snapshot/object_names.h"
 #include "ctl/backup_commands/archive_commands.h"
@@ -12,19 +13,17 @@
 namespace quorate::ctl::backup_commands {
 namespace {
 
-using backup::snapshot::Stage;
-
 // Opening a handle may cost a request for credentials, so a short chain is read without a pool.
 constexpr std::size_t kFetchThreads = 16;
 
 Result<backup::archive::RestoreTarget> ParseRestoreTarget(const cli::Session& session,
                                                           const RestoreTargetFlags& flags) {
   if (flags.revision < 0 || (flags.revision != 0 && !flags.time.empty())) {
-    return Error{Code::kInvalidArgument,
-                 "specify either --time or a positive --revision, not both"};
+    return backup::failure::BadArguments(
+        "specify either --time or a positive --revision, not both");
   }
   if (!flags.timeline.empty() && !flags.given()) {
-    return Error{Code::kInvalidArgument, "--timeline needs --revision or --time"};
+    return backup::failure::BadArguments("--timeline needs --revision or --time");
   }
   backup::archive::RestoreTarget target{flags.revision, std::nullopt, flags.timeline};
   if (!flags.time.empty()) target.time = TRY(backup::snapshot::ParseArchiveTime(flags.time));
@@ -71,12 +70,12 @@ Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStor
   const auto is_usable =
       backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
   backup::archive::RestorePlan plan =
-      TRY(backup::archive::PlanRestore(store, folder, target, run.stage, is_usable));
-  TRY(run.Unlock(store, plan.backup));
+      TRY(backup::archive::PlanRestore(store, folder, target, is_usable));
+  TRY(backup::snapshot::Unlock(store, run.Keys(), plan.backup));
   Source source{plan.backup, nullptr};
   auto pool = TRY(OpenFetchPool(found.reopen, plan.chain.segments.size()));
   source.later = TRY(backup::restore::ArchivedHistory::Open(
-      store, std::move(plan), target, KeysOf(session, flags), run.stage, std::move(pool)));
+      store, std::move(plan), target, KeysOf(session, flags), std::move(pool)));
   return source;
 }
 
@@ -87,7 +86,6 @@ Result<std::vector<std::pair<std::string, std::string>>> NewerDataFields(
   const std::string target =
       session.doors().environment(backup_contract::kTargetClusterVariable).value_or("");
   if (target.empty()) return fields;
-  run.stage = Stage::kStore;
   const auto contents = backup::archive::ReadContents(store, target);
   // Credentials for the backups of another cluster need not cover the target's folder.
   if (!contents.ok() && contents.error().code == Code::kPermissionDenied) return fields;

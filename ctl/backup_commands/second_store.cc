@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/copy.h"
 
@@ -13,7 +14,6 @@ namespace {
 
 using backup::objectstore::ObjectStore;
 using backup::objectstore::StoreFlags;
-using backup::snapshot::Stage;
 
 struct NamedStore {
   StoreFlags store;
@@ -36,14 +36,19 @@ Result<NamedStore> ReadVariable(const cli::Session& session) {
                         .flags = SecondStoreFlags(named.store)};
   variable.flags.push_back({SecondUploadLimitFlag(), &named.upload_limit, ""});
   const auto read = cli::ParseCommandLine(variable, words);
-  if (!read.ok()) return Annotate(read.error(), backup_contract::kSecondStoreVariable);
+  if (!read.ok())
+    return backup::failure::Attribute(Annotate(read.error(), backup_contract::kSecondStoreVariable),
+                                      backup::failure::ArgumentReason);
   return named;
 }
 
 Result<std::unique_ptr<ObjectStore>> OpenAs(cli::Session& session, const StoreFlags& flags) {
   if (flags.store.empty()) return std::unique_ptr<ObjectStore>();
-  return backup::objectstore::OpenStore(
-      flags, session.disk(), backup::snapshot::EnvironmentOfCopies(session.doors().environment));
+  return backup::failure::Attribute(
+      backup::objectstore::OpenStore(
+          flags, session.disk(),
+          backup::snapshot::EnvironmentOfCopies(session.doors().environment)),
+      backup::failure::ArgumentReason);
 }
 
 // A HEAD request can succeed for an object that cannot be read: one in an archive tier, or one
@@ -97,12 +102,12 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   if (asked.ok()) return use_first();
   const bool missing = first.ok() && asked.error().code == Code::kNotFound;
   if (!missing && !IsFallbackDue(session)) {
-    run.stage = first.ok() ? Stage::kStore : run.stage;
     return Error{
         asked.error().code,
         asked.error().message + "; from " +
             session.doors().environment(backup_contract::kSecondStoreAfterVariable).value_or("") +
-            " on, the copy in " + named->store.store + " is used"};
+            " on, the copy in " + named->store.store + " is used",
+        asked.error().reason};
   }
   auto second = OpenAs(session, named->store);
   if (!second.ok() || !ReadManifest(**second, *location).ok()) {

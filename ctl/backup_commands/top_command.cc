@@ -1,5 +1,6 @@
 #include <memory>
 
+#include "backup/contract/failure.h"
 #include "backup/offline/key_space.h"
 #include "backup/snapshot/fetch.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -14,7 +15,8 @@ cli::Exit ShowKeySpace(cli::Session& session, const BackupFlags& flags,
                        const cli::KeySpaceFlags& own) {
   BackupRun run(session, flags);
   const auto request = own.ToRequest();
-  if (!request.ok()) return run.Failed(request.error());
+  if (!request.ok())
+    return run.Failed(backup::failure::Attribute(request.error(), backup::failure::ArgumentReason));
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
   const auto entry = run.Find(**store);
@@ -22,13 +24,14 @@ cli::Exit ShowKeySpace(cli::Session& session, const BackupFlags& flags,
   const ScratchFile snapshot(session, flags.scratch, "top");
   const Status fetched = [&] {
     cli::ProgressLine progress(session, "Fetching");
-    return backup::snapshot::Fetch(**store, *entry, session.disk(), snapshot.path(), Show(progress),
-                                   run.stage);
+    return backup::snapshot::Fetch(**store, *entry, session.disk(), snapshot.path(),
+                                   Show(progress));
   }();
   if (!fetched.ok()) return run.Failed(fetched.error());
-  run.stage = backup::snapshot::Stage::kBackup;
   const auto key_space = backup::offline::ReadKeySpace(session.disk(), snapshot.path(), *request);
-  if (!key_space.ok()) return run.Failed(key_space.error());
+  if (!key_space.ok())
+    return run.Failed(
+        backup::failure::Attribute(key_space.error(), backup::failure::DatabaseReason));
   return session.Show(
       output::PrintTop(session.style(), {.key_space = *key_space}, {.limit = request->limit()}));
 }

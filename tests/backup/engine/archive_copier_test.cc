@@ -95,7 +95,7 @@ class ArchiveCopierTest : public StoredBackups {
   }
   Result<archive::CopiedArchive> CopyNow(std::chrono::milliseconds keep_for) {
     codec::RateLimiter limiter(0, clock_, [](milliseconds) { return false; });
-    return archive::CopyArchive(store_, kFolder, other_, limiter, stage_,
+    return archive::CopyArchive(store_, kFolder, other_, limiter,
                                 archive::CopyTrim{now_, keep_for});
   }
 

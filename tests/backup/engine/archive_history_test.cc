@@ -45,8 +45,7 @@ class ArchivedHistoryTest : public testing::Test {
     const auto plan =
         archive::ChooseRestorePlan({{entry}, *archive::ListArchive(store_, "db")}, target);
     if (!plan.ok()) return plan.error().message;
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto history = restore::ArchivedHistory::Open(store_, *plan, target, {}, stage);
+    const auto history = restore::ArchivedHistory::Open(store_, *plan, target, {});
     if (!history.ok()) return history.error().message;
     return "revision " + std::to_string((*history)->last());
   }
@@ -97,8 +96,7 @@ TEST_F(ArchivedHistoryTest, AGapBetweenSegmentsIsRefused) {
   plan.backup.manifest.revision = 5;
   plan.chain.segments = archive::ListArchive(store_, "db")->at(0).segments;
   const auto replay = [&] {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto history = restore::ArchivedHistory::Open(store_, plan, {.revision = 12}, {}, stage);
+    const auto history = restore::ArchivedHistory::Open(store_, plan, {.revision = 12}, {});
     const Status done = (*history)->Replay(4, [](const offline::LaterRow&) { return Status(); });
     return done.ok() ? "" : done.error().message;
   };

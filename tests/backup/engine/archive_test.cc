@@ -98,10 +98,9 @@ class ArchiveTest : public testing::Test {
     return answer.ok() ? answer->header().revision() : 0;
   }
   void SaveBackup(std::chrono::minutes later = {}) {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto saved = snapshot::Save(
-        *client_, store_, {.cluster_name = "db", .cluster_uid = "u"}, clock_.WallNow() + later,
-        [](std::uint64_t, std::uint64_t) {}, stage);
+    const auto saved =
+        snapshot::Save(*client_, store_, {.cluster_name = "db", .cluster_uid = "u"},
+                       clock_.WallNow() + later, [](std::uint64_t, std::uint64_t) {});
     ASSERT_TRUE(saved.ok()) << saved.error().message;
   }
   Recorded Record(std::int64_t revision) {
@@ -146,16 +145,14 @@ class ArchiveTest : public testing::Test {
 
   // Returns the restored data directory.
   Result<std::string> RestoreTo(const archive::RestoreTarget& target) {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    auto plan = TRY(archive::PlanRestore(store_, "db/u", target, stage));
+    auto plan = TRY(archive::PlanRestore(store_, "db/u", target));
     const snapshot::Entry entry = plan.backup;
-    const auto later =
-        TRY(restore::ArchivedHistory::Open(store_, std::move(plan), target, {}, stage));
+    const auto later = TRY(restore::ArchivedHistory::Open(store_, std::move(plan), target, {}));
     offline::RestoreOptions options = options_;
     options.data_directory = scratch_.path() + "/data-" + std::to_string(++restores_);
     options.later = later.get();
-    const auto restored = TRY(restore::Restore(
-        store_, entry, disk_, options, false, [](std::uint64_t, std::uint64_t) {}, stage));
+    const auto restored = TRY(restore::Restore(store_, entry, disk_, options, false,
+                                               [](std::uint64_t, std::uint64_t) {}));
     revision_ = restored.restored.revision;
     return options.data_directory;
   }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/archive/segment_keys.h"
+#include "backup/contract/failure.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/history_rows.h"
 #include "backup/restore/archive_history.h"
@@ -86,8 +87,7 @@ std::string BackupWorld::Backup() {
                              .cluster_uid = options.cluster_uid,
                              .timelines = announced};
   if (!key_name_.empty()) save.key = MakeKeys().Read(key_name_).value();
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const auto saved = snapshot::Save(cluster, store, save, clock.WallNow(), Ignore, stage);
+  const auto saved = snapshot::Save(cluster, store, save, clock.WallNow(), Ignore);
   return saved.ok() ? saved->location : "";
 }
 
@@ -120,28 +120,25 @@ archive::KeyCheck BackupWorld::MakeKeyCheck() {
 Outcome BackupWorld::Restore(const archive::RestoreTarget& target, const std::string& location,
                              std::unique_ptr<archive::StorePool> pool) {
   Outcome outcome;
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const Status restored = RestoreInto(target, location, std::move(pool), outcome, stage);
+  const Status restored = RestoreInto(target, location, std::move(pool), outcome);
   if (restored.ok()) return outcome;
-  return {snapshot::ReasonOf(stage, restored.error().code), restored.error().message};
+  return {failure::ReasonOf(restored.error()), restored.error().message};
 }
 
 Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std::string& location,
-                                std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
-                                snapshot::Stage& stage) {
-  archive::RestorePlan plan =
-      TRY(archive::PlanRestore(store, location, target, stage, MakeKeyCheck()));
+                                std::unique_ptr<archive::StorePool> pool, Outcome& outcome) {
+  archive::RestorePlan plan = TRY(archive::PlanRestore(store, location, target, MakeKeyCheck()));
   TRY(snapshot::Unlock(store, MakeKeys(), plan.backup));
   const snapshot::Entry entry = plan.backup;
   const auto later = TRY(restore::ArchivedHistory::Open(store, std::move(plan), target,
-                                                        options.find_key, stage, std::move(pool)));
+                                                        options.find_key, std::move(pool)));
   offline::RestoreOptions restore;
   restore.data_directory = "data";
   restore.later = later.get();
   restore.mark_compacted = later->last() % 2 == 0;  // the archive is then replayed twice
   restore.bump_revision = restore.mark_compacted ? ModelCluster::kBump : 0;
   sim::Disk disk(1);
-  TRY(restore::Restore(store, entry, disk, restore, false, Ignore, stage));
+  TRY(restore::Restore(store, entry, disk, restore, false, Ignore));
   const auto keep = [&](const offline::LaterRow& row) -> Result<bool> {
     const std::string key(offline::KeyOfRecord(row.record));
     outcome.state.erase(key);

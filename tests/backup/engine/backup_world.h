@@ -83,8 +83,7 @@ class BackupWorld {
   codec::Keys MakeKeys();
   archive::KeyCheck MakeKeyCheck();
   Status RestoreInto(const archive::RestoreTarget& target, const std::string& location,
-                     std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
-                     snapshot::Stage& stage);
+                     std::unique_ptr<archive::StorePool> pool, Outcome& outcome);
 
   std::vector<Step> steps_;
   std::size_t half_steps_ = 0;  // each step counts twice: its pause, and the step itself

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "backup/contract/failure.h"
 #include "foundation/io/real_clock.h"
 #include "tests/backup/engine/memory_store.h"
 #include "tests/backup/engine/stored_backups.h"
@@ -18,9 +19,8 @@ class CopyTest : public StoredBackups {
     codec::RateLimiter limiter(0, clock_,
                                [this](std::chrono::milliseconds) { return interrupted_; });
     const snapshot::Entry entry = TRY(snapshot::Find(store_, location));
-    return snapshot::Copy(
-        store_, entry, other_, limiter, [this](std::uint64_t done, std::uint64_t) { sent_ = done; },
-        stage_);
+    return snapshot::Copy(store_, entry, other_, limiter,
+                          [this](std::uint64_t done, std::uint64_t) { sent_ = done; });
   }
   std::size_t ObjectsInOther() { return other_.List("").value().size(); }
 
@@ -82,7 +82,7 @@ TEST_F(CopyTest, ADamagedBackupIsNotCopied) {
   const std::string key = location + "/snapshot.db.zst";
   Write(key, Read(key) + "x");
   EXPECT_THAT(Run(location).error().message, testing::EndsWith("it was not copied"));
-  EXPECT_EQ(snapshot::ReasonOf(stage_, Code::kDataLoss), "BackupDamaged");
+  EXPECT_EQ(failure::ReasonOf(Run(location).error()), "BackupDamaged");
   EXPECT_EQ(ObjectsInOther(), 0U);
 }
 
@@ -93,8 +93,7 @@ TEST_F(CopyTest, ATruncatedResponseIsNeitherCopiedNorTakenForDamage) {
   const snapshot::Entry entry = snapshot::Find(store_, location).value();
   codec::RateLimiter limiter(0, clock_, [](std::chrono::milliseconds) { return false; });
   const auto copy = [&](objectstore::ObjectStore& from, objectstore::ObjectStore& to) {
-    return snapshot::Copy(
-        from, entry, to, limiter, [](std::uint64_t, std::uint64_t) {}, stage_);
+    return snapshot::Copy(from, entry, to, limiter, [](std::uint64_t, std::uint64_t) {});
   };
   Bucket bucket;
   MemoryStore truncating(bucket);

@@ -30,7 +30,7 @@ class CrashTest : public testing::TestWithParam<bool> {
   Status SaveOne() {
     const std::chrono::system_clock::time_point now(std::chrono::hours(490'000) +
                                                     std::chrono::seconds(++saves_));
-    return TRY(snapshot::Save(*client_, *store_, {.cluster_name = "db"}, now, Ignore, stage_))
+    return TRY(snapshot::Save(*client_, *store_, {.cluster_name = "db"}, now, Ignore))
                    .location.empty()
                ? Status(Error{Code::kUnknown, "no location"})
                : Status();
@@ -39,7 +39,7 @@ class CrashTest : public testing::TestWithParam<bool> {
     const auto entries = snapshot::List(*store_, "").value();
     EXPECT_GE(entries.size(), least);
     for (const snapshot::Entry& entry : entries) {
-      const Status good = snapshot::Fetch(*store_, entry, *disk_, "fetched", Ignore, stage_);
+      const Status good = snapshot::Fetch(*store_, entry, *disk_, "fetched", Ignore);
       EXPECT_TRUE(good.ok()) << good.error().message;
     }
   }
@@ -58,7 +58,6 @@ class CrashTest : public testing::TestWithParam<bool> {
   std::unique_ptr<etcdclient::Client> client_ = member_.client();
   std::unique_ptr<sim::Disk> disk_;
   std::unique_ptr<objectstore::DirectoryStore> store_;
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   int saves_ = 0;
 };
 
@@ -107,9 +106,9 @@ TEST_P(CrashTest, RestoreSurvivesACrashAtEveryWrite) {
     offline::RestoreOptions options;
     options.data_directory = "data";
     disk_->StopAfter(changes);
-    const bool done = restore::Restore(*store_, entry, *disk_, options, true, Ignore, stage_).ok();
+    const bool done = restore::Restore(*store_, entry, *disk_, options, true, Ignore).ok();
     Stop();
-    const auto again = restore::Restore(*store_, entry, *disk_, options, true, Ignore, stage_);
+    const auto again = restore::Restore(*store_, entry, *disk_, options, true, Ignore);
     ASSERT_TRUE(again.ok()) << again.error().message << " after a stop at " << changes;
     EXPECT_TRUE(!done || again->existed);
     EXPECT_THAT(disk_->List("data").value(), testing::ElementsAre("member"));

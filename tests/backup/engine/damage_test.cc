@@ -1,6 +1,7 @@
 // Any modification of a stored backup is detected before anything is restored.
 #include <gmock/gmock.h>
 
+#include "backup/contract/failure.h"
 #include "tests/backup/engine/stored_backups.h"
 
 namespace quorate::backup {
@@ -11,8 +12,7 @@ class DamageTest : public StoredBackups, public testing::WithParamInterface<bool
   void ExpectRefused(const std::string& location, const std::string& why) {
     const Status fetched = FetchFrom(store_, location);
     ASSERT_FALSE(fetched.ok()) << why;
-    EXPECT_EQ(snapshot::ReasonOf(stage_, fetched.error().code), "BackupDamaged")
-        << fetched.error().message;
+    EXPECT_EQ(failure::ReasonOf(fetched.error()), "BackupDamaged") << fetched.error().message;
     EXPECT_THAT(fetched.error().message, testing::HasSubstr(location));
     EXPECT_THAT(fetched.error().message, testing::ContainsRegex(why));
     EXPECT_FALSE(io::Exists(disk_, Fetched()).value());

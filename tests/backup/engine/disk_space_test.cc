@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "backup/contract/failure.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/save.h"
@@ -62,10 +63,8 @@ TEST_F(DiskSpaceTest, IsCheckedBeforeTheSnapshotIsFetched) {
   sim::Disk elsewhere(2);
   objectstore::DirectoryStore store(elsewhere, "store");
   InProcessMember member;
-  snapshot::Stage stage = snapshot::Stage::kArguments;
   const std::chrono::system_clock::time_point now(std::chrono::hours(490'000));
-  const auto saved =
-      snapshot::Save(*member.client(), store, {.cluster_name = "db"}, now, Ignore, stage);
+  const auto saved = snapshot::Save(*member.client(), store, {.cluster_name = "db"}, now, Ignore);
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   const auto entry = snapshot::Find(store, saved->location);
   ASSERT_TRUE(entry.ok()) << entry.error().message;
@@ -75,9 +74,9 @@ TEST_F(DiskSpaceTest, IsCheckedBeforeTheSnapshotIsFetched) {
   volume_.SetCapacity(entry->manifest.size_bytes);
   offline::RestoreOptions options;
   options.data_directory = "data";
-  const auto restored = restore::Restore(store, *entry, volume_, options, false, Ignore, stage);
+  const auto restored = restore::Restore(store, *entry, volume_, options, false, Ignore);
   ASSERT_FALSE(restored.ok());
-  EXPECT_EQ(snapshot::ReasonOf(stage, restored.error().code), "DiskFull");
+  EXPECT_EQ(failure::ReasonOf(restored.error()), "DiskFull");
   EXPECT_THAT(volume_.List("data").value(), testing::IsEmpty());
 }
 

@@ -1,6 +1,7 @@
 // Someone with write access to the store, but without a key, cannot get a forged backup restored.
 #include <gmock/gmock.h>
 
+#include "backup/contract/failure.h"
 #include "backup/restore/archive_history.h"
 #include "proto/mvcc.pb.h"
 #include "tests/backup/engine/stored_backups.h"
@@ -16,7 +17,7 @@ class EncryptionDowngradeTest : public StoredBackups {
   }
   void ExpectNotEncrypted(const Status& status, const std::string& what) {
     ASSERT_FALSE(status.ok()) << what;
-    EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kBackup, status.error().code), "NotEncrypted");
+    EXPECT_EQ(failure::ReasonOf(status.error()), "NotEncrypted");
     EXPECT_THAT(status.error().message, testing::StartsWith(what));
     EXPECT_THAT(status.error().message, testing::HasSubstr("add --allow-unencrypted"));
     EXPECT_FALSE(io::Exists(disk_, Fetched()).value());
@@ -78,14 +79,13 @@ TEST_F(EncryptionDowngradeTest, RefusesAPlainSegmentAfterAnEncryptedBackup) {
         TRY(archive::ChooseRestorePlan({{entry}, lines}, {.revision = revision}));
     const archive::FindKey find = [&](const std::string&,
                                       std::string_view) -> Result<codec::SealKey> { return key_; };
-    const auto history = TRY(restore::ArchivedHistory::Open(store_, std::move(plan),
-                                                            {.revision = revision}, find, stage_));
+    const auto history =
+        TRY(restore::ArchivedHistory::Open(store_, std::move(plan), {.revision = revision}, find));
     return history->Replay(5, [](const offline::LaterRow&) { return Status(); });
   };
   const Status sealed = replay(7);
   EXPECT_TRUE(sealed.ok()) << sealed.error().message;
   ExpectNotEncrypted(replay(9), "segment dir://");
-  EXPECT_EQ(stage_, snapshot::Stage::kBackup);
   allow_unencrypted_ = true;
   EXPECT_TRUE(replay(9).ok());
 }

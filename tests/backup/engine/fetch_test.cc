@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "backup/codec/zstd_stream.h"
+#include "backup/contract/failure.h"
 #include "backup/objectstore/directory_store.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
@@ -40,13 +41,12 @@ class FetchTest : public testing::Test {
     ASSERT_TRUE(store_.Put("a/1/snapshot.db.zst", bytes).ok());
   }
   Status Run() {
-    return snapshot::Fetch(
-        store_, entry_, disk_, path_, [](std::uint64_t, std::uint64_t) {}, stage_);
+    return snapshot::Fetch(store_, entry_, disk_, path_, [](std::uint64_t, std::uint64_t) {});
   }
   void ExpectDamaged(const std::string& why) {
     const Status fetched = Run();
     ASSERT_FALSE(fetched.ok());
-    EXPECT_EQ(snapshot::ReasonOf(stage_, fetched.error().code), "BackupDamaged");
+    EXPECT_EQ(failure::ReasonOf(fetched.error()), "BackupDamaged");
     EXPECT_THAT(fetched.error().message, testing::HasSubstr("store/a/1 is damaged: "));
     EXPECT_THAT(fetched.error().message, testing::HasSubstr(why));
     EXPECT_FALSE(io::Exists(disk_, path_).value());
@@ -57,7 +57,6 @@ class FetchTest : public testing::Test {
   objectstore::DirectoryStore store_{disk_, scratch_.path() + "/store"};
   std::string path_ = scratch_.path() + "/fetched";
   snapshot::Entry entry_;
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   std::string database_;
   std::string snapshot_;
   std::string stored_;

@@ -71,7 +71,7 @@ class CopyArchiveTest : public StoredBackups {
   }
   archive::CopiedArchive CopyAll() {
     codec::RateLimiter limiter(0, clock_, [](std::chrono::milliseconds) { return false; });
-    const auto copied = archive::CopyArchive(store_, "db", other_, limiter, stage_);
+    const auto copied = archive::CopyArchive(store_, "db", other_, limiter);
     EXPECT_TRUE(copied.ok()) << copied.error().message;
     return copied.ok() ? *copied : archive::CopiedArchive();
   }

@@ -6,10 +6,12 @@
 #include <set>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/offline/live_keys.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/inventory_collector.h"
+#include "backup/snapshot/report.h"
 #include "backup/snapshot/save.h"
 #include "foundation/base/base64.h"
 #include "foundation/base/bytes.h"
@@ -176,7 +178,7 @@ class InventoryTest : public testing::Test {
   }
 
   snapshot::Entry SaveOne() {
-    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore, stage_);
+    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore);
     EXPECT_TRUE(saved.ok()) << saved.error().message;
     now_ += std::chrono::seconds(1);
     snapshot::Entry entry = snapshot::Find(store_, saved->location).value();
@@ -188,14 +190,14 @@ class InventoryTest : public testing::Test {
     return entry;
   }
   Result<restore::VerifyResult> SaveAndVerify() {
-    return restore::Verify(store_, SaveOne(), disk_, "scratch", false, Ignore, stage_);
+    return restore::Verify(store_, SaveOne(), disk_, "scratch", false, Ignore);
   }
   // The test restore's error for a snapshot that lacks this row; "" if it finds nothing.
   std::string VerifyErrorWithout(const std::string& bucket, const std::string& row) {
     client_.snapshot = [&] { return Without(member_.Snapshot(), bucket, row); };
     const auto verified = SaveAndVerify();
     if (verified.ok()) return "";
-    return snapshot::ReasonOf(stage_, verified.error().code) + ": " + verified.error().message;
+    return failure::ReasonOf(verified.error()) + ": " + verified.error().message;
   }
 
   sim::Disk disk_{1};
@@ -204,7 +206,6 @@ class InventoryTest : public testing::Test {
   InterceptingClient client_{member_.client()};
   snapshot::SaveOptions options_;
   std::chrono::system_clock::time_point now_{std::chrono::hours(490'000)};
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
 };
 
 TEST_F(InventoryTest, ATestRestoreReportsWhatItCompared) {
@@ -258,7 +259,7 @@ TEST_F(InventoryTest, ConcurrentChangesAreNotDamage) {
       for (std::uint64_t changes = random.Below(9); changes > 0; --changes) ChangeOne(random);
     };
     const snapshot::Entry entry = SaveOne();
-    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore);
     ASSERT_TRUE(verified.ok()) << verified.error().message << test::ReplayHint(seed);
     const auto& leases = entry.manifest.inventory.leases;
     if (leases && !leases->count) absent += leases->named.size() - verified->same.front().second;
@@ -307,7 +308,7 @@ TEST_F(InventoryTest, AMillionLeasesAreCountedAndAHundredNamed) {
   EXPECT_EQ(known.leases->count, 1'000'000U);
   EXPECT_EQ(known.leases->named.size(), offline::kNamedMax);
   EXPECT_LT(snapshot::ToJson(entry.manifest).size(), 5000U);
-  const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+  const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore);
   ASSERT_FALSE(verified.ok());
   EXPECT_THAT(verified.error().message, HasSubstr(" and 90 more are missing"));
 }
@@ -321,7 +322,7 @@ TEST_F(InventoryTest, AnOlderManifestIsVerifiedAsBefore) {
   EXPECT_THAT(text, testing::Not(HasSubstr("inventory")));
   ASSERT_TRUE(store_.Put(entry.location + "/manifest.json", text).ok());
   const auto verified = restore::Verify(store_, snapshot::Find(store_, entry.location).value(),
-                                        disk_, "scratch", false, Ignore, stage_);
+                                        disk_, "scratch", false, Ignore);
   ASSERT_TRUE(verified.ok()) << verified.error().message;
   EXPECT_TRUE(verified->hash.has_value());
   EXPECT_TRUE(verified->same.empty());
@@ -353,9 +354,9 @@ class IncompleteSnapshotTest : public InventoryTest {
   }
   std::string SaveError(const std::string& file) {
     client_.snapshot = [file] { return file; };
-    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore, stage_);
+    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore);
     if (saved.ok()) return "";
-    EXPECT_EQ(snapshot::ReasonOf(stage_, saved.error().code), "ClusterFailed");
+    EXPECT_EQ(failure::ReasonOf(saved.error()), "ClusterFailed");
     EXPECT_FALSE(snapshot::Find(store_, "latest").ok());
     return saved.error().message;
   }
@@ -364,9 +365,9 @@ class IncompleteSnapshotTest : public InventoryTest {
     return snapshot::Find(store_, "old.db").value();
   }
   std::string VerifyError(const snapshot::Entry& entry) {
-    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore);
     if (verified.ok()) return "";
-    EXPECT_EQ(snapshot::ReasonOf(stage_, verified.error().code), "BackupDamaged");
+    EXPECT_EQ(failure::ReasonOf(verified.error()), "BackupDamaged");
     return verified.error().message;
   }
 };
@@ -407,9 +408,7 @@ TEST_F(IncompleteSnapshotTest, ARestoreRecoversWhatIsLeftOnlyOnRequest) {
   const snapshot::Entry entry = StoreFile(Lacking(2));
   offline::RestoreOptions options;
   options.data_directory = "data";
-  const auto run = [&] {
-    return restore::Restore(store_, entry, disk_, options, false, Ignore, stage_);
-  };
+  const auto run = [&] { return restore::Restore(store_, entry, disk_, options, false, Ignore); };
   EXPECT_THAT(run().error().message, HasSubstr("revision 2 is missing"));
   EXPECT_THAT(disk_.List("data").value(), testing::IsEmpty());
   options.allow_incomplete = true;
@@ -418,7 +417,7 @@ TEST_F(IncompleteSnapshotTest, ARestoreRecoversWhatIsLeftOnlyOnRequest) {
   options.mark_compacted = true;
   EXPECT_EQ(run().value().restored.completeness.defect, "revision 2 is missing");
   const auto restored = StartRestored(disk_, "data").value();
-  const auto saved = snapshot::Save(*restored->client(), store_, {}, now_, Ignore, stage_);
+  const auto saved = snapshot::Save(*restored->client(), store_, {}, now_, Ignore);
   EXPECT_EQ(saved.value().manifest.key_count, 2);
 }
 

@@ -62,8 +62,9 @@ TEST_F(KeysTest, SaysWhichKeyIsMissingOrWrong) {
   Write("k", std::string(32, 'a'));
   const std::string id = keys_.Read("k").value().Id();
   EXPECT_TRUE(keys_.Find("k", id).ok());
-  EXPECT_EQ(keys_.Find("old", "0123456789abcdef").error(),
-            (Error{Code::kFailedPrecondition, "key \"old\" is not in " + scratch_.path()}));
+  EXPECT_EQ(
+      keys_.Find("old", "0123456789abcdef").error(),
+      (Error{Code::kFailedPrecondition, "key \"old\" is not in " + scratch_.path(), "KeyMissing"}));
   Write("k", std::string(32, 'b'));
   EXPECT_THAT(keys_.Find("k", id).error().message,
               testing::EndsWith("required key has the id " + id));

@@ -97,9 +97,8 @@ class KillTest : public testing::Test {
   void ExpectOnlyGoodBackups() {
     const auto entries = snapshot::List(*store_, "").value();
     for (const snapshot::Entry& entry : entries) {
-      snapshot::Stage stage = snapshot::Stage::kStore;
       const Status good =
-          snapshot::Fetch(*store_, entry, disk_, scratch_.path() + "/fetched", Ignore, stage);
+          snapshot::Fetch(*store_, entry, disk_, scratch_.path() + "/fetched", Ignore);
       EXPECT_TRUE(good.ok()) << good.error().message;
     }
   }

@@ -6,6 +6,7 @@
 
 #include "backup/objectstore/directory_store.h"
 #include "backup/restore/restore.h"
+#include "backup/snapshot/report.h"
 #include "backup/snapshot/save.h"
 #include "foundation/io/real_disk.h"
 #include "tests/backup/engine/no_progress.h"
@@ -48,12 +49,11 @@ class LiveInventoryTest : public testing::TestWithParam<const char*> {
   }
   // What the test restore of a new backup compared, or why it failed.
   std::string SaveAndVerify() {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
     now_ += std::chrono::seconds(1);
-    const auto saved = snapshot::Save(*client_, store_, {}, now_, Ignore, stage);
+    const auto saved = snapshot::Save(*client_, store_, {}, now_, Ignore);
     if (!saved.ok()) return saved.error().message;
     const auto verified = restore::Verify(store_, snapshot::Find(store_, saved->location).value(),
-                                          disk_, scratch_.path(), false, Ignore, stage);
+                                          disk_, scratch_.path(), false, Ignore);
     EXPECT_TRUE(!verified.ok() || verified->key_count.has_value());
     return verified.ok() ? snapshot::ListOf(verified->same) : verified.error().message;
   }

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "backup/contract/failure.h"
 #include "backup/snapshot/report.h"
 #include "backup/snapshot/save.h"
 
@@ -160,26 +161,22 @@ TEST(ReportTest, IsOneLineWithTheFieldsThatOperatorsRead) {
             "\"storedBytes\":1192,\"sha256\":\"83\",\"clusterId\":\"48276a8f75b6a87\","
             "\"clusterUid\":\"u-1\",\"member\":\"db-x1\",\"memberId\":\"2e12\","
             "\"serverVersion\":\"3.6.14\"}\n");
-  EXPECT_EQ(snapshot::FailureReport(snapshot::Stage::kStore, {Code::kPermissionDenied, "no\nway"}),
+  EXPECT_EQ(snapshot::FailureReport({Code::kPermissionDenied, "no\nway"}),
             "{\"ok\":false,\"reason\":\"AccessDenied\",\"message\":\"no\\nway\"}\n");
 }
 
 TEST(ReportTest, ReasonsTellWhoFailed) {
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kStore, Code::kUnavailable), "StoreUnreachable");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kStore, Code::kNotFound), "BucketNotFound");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kCluster, Code::kUnavailable),
-            "ClusterUnreachable");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kBackup, Code::kDataLoss), "BackupDamaged");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kBackup, Code::kNotFound), "BackupNotFound");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kBackup, Code::kFailedPrecondition), "KeyMissing");
-  EXPECT_EQ(snapshot::ReasonOf(snapshot::Stage::kDisk, Code::kResourceExhausted), "DiskFull");
+  EXPECT_EQ(failure::StoreReason(Code::kUnavailable), "StoreUnreachable");
+  EXPECT_EQ(failure::StoreReason(Code::kNotFound), "BucketNotFound");
+  EXPECT_EQ(failure::ClusterReason(Code::kUnavailable), "ClusterUnreachable");
+  EXPECT_EQ(failure::Damaged("").reason, "BackupDamaged");
+  EXPECT_EQ(failure::NotFound("").reason, "BackupNotFound");
+  EXPECT_EQ(failure::KeyMissing("").reason, "KeyMissing");
+  EXPECT_EQ(failure::DiskReason(Code::kResourceExhausted), "DiskFull");
 }
 
 TEST(ReportTest, FitsATerminationMessage) {
-  EXPECT_LT(
-      snapshot::FailureReport(snapshot::Stage::kStore, {Code::kUnknown, std::string(9000, 'x')})
-          .size(),
-      4096U);
+  EXPECT_LT(snapshot::FailureReport({Code::kUnknown, std::string(9000, 'x')}).size(), 4096U);
 }
 
 }  // namespace

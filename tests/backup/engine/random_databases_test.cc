@@ -55,7 +55,7 @@ class RandomDatabase {
   }
 
   void Save() {
-    const auto saved = snapshot::Save(*client_, store_, options_, clock_.WallNow(), Ignore, stage_);
+    const auto saved = snapshot::Save(*client_, store_, options_, clock_.WallNow(), Ignore);
     ASSERT_TRUE(saved.ok()) << saved.error().message;
   }
 
@@ -67,7 +67,7 @@ class RandomDatabase {
     snapshot::Entry entry = WithKey(snapshot::Find(store_, "latest").value());
     offline::RestoreOptions options;
     options.data_directory = "data";
-    const auto restored = restore::Restore(store_, entry, disk_, options, false, Ignore, stage_);
+    const auto restored = restore::Restore(store_, entry, disk_, options, false, Ignore);
     ASSERT_TRUE(restored.ok()) << restored.error().message;
     const auto restarted = StartRestored(disk_, "data");
     ASSERT_TRUE(restarted.ok()) << restarted.error().message;
@@ -81,7 +81,7 @@ class RandomDatabase {
          {first, (first + member_.revision()) / 2, member_.revision()}) {
       EXPECT_EQ((*restarted)->HashAt(revision), member_.HashAt(revision)) << "at " << revision;
     }
-    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore);
     ASSERT_TRUE(verified.ok()) << verified.error().message;
     EXPECT_EQ(verified->hash, member_.HashAt(member_.revision()).hash);
     EXPECT_TRUE(verified->key_count.has_value());
@@ -164,13 +164,13 @@ class RandomDatabase {
         TRY(archive::ChooseRestorePlan({entries, lines}, {.revision = revision}));
     plan.backup = WithKey(plan.backup);
     const snapshot::Entry entry = plan.backup;
-    const auto later = TRY(restore::ArchivedHistory::Open(
-        store_, std::move(plan), {.revision = revision}, FindTheKey(), stage_));
+    const auto later = TRY(restore::ArchivedHistory::Open(store_, std::move(plan),
+                                                          {.revision = revision}, FindTheKey()));
     offline::RestoreOptions options;
     options.data_directory = "data";
     options.later = later.get();
     TRY(io::RemoveTree(disk_, "data"));
-    TRY(restore::Restore(store_, entry, disk_, options, false, Ignore, stage_));
+    TRY(restore::Restore(store_, entry, disk_, options, false, Ignore));
     const Seen& seen = seen_.at(revision);
     const auto hash = TRY(offline::HashKvOfFile(disk_, "data/member/snap/db", Revision{revision},
                                                 seen.hash.compact_revision));
@@ -186,7 +186,7 @@ class RandomDatabase {
   Status SaveAgain(InProcessMember& restored) {
     sim::Disk disk(1);
     objectstore::DirectoryStore store(disk, "store");
-    TRY(snapshot::Save(*restored.client(), store, {}, clock_.WallNow(), Ignore, stage_));
+    TRY(snapshot::Save(*restored.client(), store, {}, clock_.WallNow(), Ignore));
     return {};
   }
 
@@ -197,7 +197,7 @@ class RandomDatabase {
     options.bump_revision = 1000;
     options.mark_compacted = true;
     TRY(io::RemoveTree(disk_, "data"));
-    TRY(restore::Restore(store_, entry, disk_, options, false, Ignore, stage_));
+    TRY(restore::Restore(store_, entry, disk_, options, false, Ignore));
     EXPECT_EQ(TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db")), content);
     const auto bumped = TRY(StartRestored(disk_, "data"));
     const std::int64_t begin = bumped->revision();
@@ -217,7 +217,6 @@ class RandomDatabase {
   RandomChanges changes_{member_, random_};
   std::unique_ptr<etcdclient::Client> client_ = member_.client();
   snapshot::SaveOptions options_;
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   std::map<std::int64_t, Seen> seen_;
 };
 

@@ -35,9 +35,8 @@ TEST_P(EtcdSampleTest, IsRestoredWithKeysLeasesAndUsers) {
   sim::Disk disk(1);
   offline::RestoreOptions options;
   options.data_directory = "data";
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const auto restored = restore::Restore(
-      store, *entry, disk, options, false, [](std::uint64_t, std::uint64_t) {}, stage);
+  const auto restored =
+      restore::Restore(store, *entry, disk, options, false, [](std::uint64_t, std::uint64_t) {});
   ASSERT_TRUE(restored.ok()) << restored.error().message;
   const auto member = StartRestored(disk, "data");
   ASSERT_TRUE(member.ok()) << member.error().message;

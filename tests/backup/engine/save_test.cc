@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/fetch.h"
@@ -22,21 +23,17 @@ namespace {
 class StoredBackupTest : public testing::Test {
  protected:
   std::string SaveNow() {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto saved = snapshot::Save(
-        member_, store_, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage);
-    if (!saved.ok())
-      return snapshot::ReasonOf(stage, saved.error().code) + ": " + saved.error().message;
+    const auto saved =
+        snapshot::Save(member_, store_, options_, now_, [](std::uint64_t, std::uint64_t) {});
+    if (!saved.ok()) return failure::ReasonOf(saved.error()) + ": " + saved.error().message;
     return saved->location;
   }
   Status FetchFrom(const std::string& location) {
     snapshot::Entry entry = TRY(snapshot::Find(store_, location));
     TRY(snapshot::Unlock(
         store_, codec::Keys(disk_, scratch_.path() + "/keys", /*allow_unencrypted=*/true), entry));
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    return snapshot::Fetch(
-        store_, entry, disk_, scratch_.path() + "/fetched", [](std::uint64_t, std::uint64_t) {},
-        stage);
+    return snapshot::Fetch(store_, entry, disk_, scratch_.path() + "/fetched",
+                           [](std::uint64_t, std::uint64_t) {});
   }
 
   test::ScratchDirectory scratch_;
@@ -44,7 +41,6 @@ class StoredBackupTest : public testing::Test {
   objectstore::DirectoryStore store_{disk_, scratch_.path() + "/store"};
   FakeMember member_;
   snapshot::SaveOptions options_{.cluster_name = "db", .cluster_uid = "u"};
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   std::chrono::system_clock::time_point now_{std::chrono::seconds(1795219200)};
 };
 
@@ -79,9 +75,8 @@ TEST_F(StoredBackupTest, AnEncryptedBackupNeedsItsKey) {
   const std::string database(1024, 'a');
   EXPECT_EQ(io::ReadFile(disk_, scratch_.path() + "/fetched").value(),
             database + Sha256::Of(database));
-  EXPECT_EQ(snapshot::Fetch(
-                store_, *snapshot::Find(store_, location), disk_, scratch_.path() + "/f",
-                [](std::uint64_t, std::uint64_t) {}, stage_)
+  EXPECT_EQ(snapshot::Fetch(store_, *snapshot::Find(store_, location), disk_,
+                            scratch_.path() + "/f", [](std::uint64_t, std::uint64_t) {})
                 .error()
                 .code,
             Code::kFailedPrecondition);
@@ -190,8 +185,8 @@ TEST_F(StoredBackupTest, AMemberThatOnlyHasToCatchUpIsNotRefused) {
 TEST_F(StoredBackupTest, ABackupIsNotOlderThanItsRevision) {
   RestrictedStore restricted(store_);
   restricted.delay = std::chrono::milliseconds(1100);
-  const auto saved = snapshot::Save(
-      member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+  const auto saved =
+      snapshot::Save(member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {});
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   EXPECT_GE(saved->manifest.created, "2026-11-21T00:00:01Z");
   EXPECT_FALSE(snapshot::IsMisplaced(saved->location, saved->manifest));
@@ -201,8 +196,8 @@ TEST_F(StoredBackupTest, ABackupIsNotOlderThanItsRevision) {
 TEST_F(StoredBackupTest, WriteOnlyCredentialsAreEnough) {
   RestrictedStore restricted(store_);
   restricted.write_only = true;
-  const auto saved = snapshot::Save(
-      member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+  const auto saved =
+      snapshot::Save(member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {});
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   EXPECT_TRUE(FetchFrom(saved->location).ok());
 }
@@ -257,18 +252,15 @@ class FaultyUploadStore final : public objectstore::ObjectStore {
 
 TEST_F(StoredBackupTest, AFailedBackupLeavesNothingInTheStore) {
   FaultyUploadStore faulty(store_);
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const auto saved = snapshot::Save(
-      member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage);
+  const auto saved = snapshot::Save(member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {});
   ASSERT_FALSE(saved.ok());
-  EXPECT_EQ(snapshot::ReasonOf(stage, saved.error().code), "StoreUnreachable");
+  EXPECT_EQ(failure::ReasonOf(saved.error()), "StoreUnreachable");
   EXPECT_TRUE(store_.List("").value().empty());
 }
 
 TEST_F(StoredBackupTest, DetectsAnIncompletelyStoredObject) {
   FaultyUploadStore faulty(store_, true);
-  const auto saved = snapshot::Save(
-      member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+  const auto saved = snapshot::Save(member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {});
   ASSERT_FALSE(saved.ok());
   EXPECT_THAT(saved.error().message, testing::ContainsRegex(" has [0-9]+ bytes after [0-9]+ were"));
   EXPECT_TRUE(store_.List("").value().empty());
@@ -276,10 +268,8 @@ TEST_F(StoredBackupTest, DetectsAnIncompletelyStoredObject) {
 
 // At its deadline a backup's pod gets SIGTERM, and is killed 30 seconds later.
 TEST_F(StoredBackupTest, AnInterruptedBackupDiscardsItsUpload) {
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const auto saved = snapshot::Save(
-      member_, store_, {.interrupted = [] { return true; }}, now_,
-      [](std::uint64_t, std::uint64_t) {}, stage);
+  const auto saved = snapshot::Save(member_, store_, {.interrupted = [] { return true; }}, now_,
+                                    [](std::uint64_t, std::uint64_t) {});
   ASSERT_FALSE(saved.ok());
   EXPECT_EQ(saved.error().code, Code::kCancelled);
   std::size_t files = 0;

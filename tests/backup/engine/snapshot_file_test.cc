@@ -64,7 +64,7 @@ TEST_F(SnapshotFileTest, AFileThatTheStoreDecompressesIsNotDamaged) {
   const snapshot::Entry entry = snapshot::Find(store_, "old/etcd.db").value();
   ASSERT_LT(entry.manifest.stored_bytes, snapshot_.size());
   Write("old/etcd.db", snapshot_);
-  const Status fetched = snapshot::Fetch(store_, entry, disk_, Fetched(), Ignore, stage_);
+  const Status fetched = snapshot::Fetch(store_, entry, disk_, Fetched(), Ignore);
   ASSERT_TRUE(fetched.ok()) << fetched.error().message;
   EXPECT_TRUE(io::ReadFile(disk_, Fetched()).value() == snapshot_);
 }

@@ -2,6 +2,7 @@
 // older one.
 #include <gmock/gmock.h>
 
+#include "backup/contract/failure.h"
 #include "backup/restore/archive_history.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/object_names.h"
@@ -27,21 +28,18 @@ class StoreErrorsTest : public testing::Test {
   }
   // The location that is found, or the reason.
   std::string Found(const std::string& location) {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto entry = snapshot::Find(world_.store, location, stage);
-    return entry.ok() ? entry->location : snapshot::ReasonOf(stage, entry.error().code);
+    const auto entry = snapshot::Find(world_.store, location);
+    return entry.ok() ? entry->location : failure::ReasonOf(entry.error());
   }
   // The reason why `backup verify --revision=5` fails.
   std::string VerifyFailureReason() {
-    snapshot::Stage stage = snapshot::Stage::kArguments;
     const archive::RestoreTarget target{.revision = 5};
-    const archive::RestorePlan plan =
-        archive::PlanRestore(world_.store, newer_, target, stage).value();
-    const auto later = restore::ArchivedHistory::Open(world_.store, plan, target, {}, stage);
+    const archive::RestorePlan plan = archive::PlanRestore(world_.store, newer_, target).value();
+    const auto later = restore::ArchivedHistory::Open(world_.store, plan, target, {});
     sim::Disk disk(1);
-    const auto verified = restore::Verify(world_.store, plan.backup, disk, "scratch", false, Ignore,
-                                          stage, later->get());
-    return verified.ok() ? "" : snapshot::ReasonOf(stage, verified.error().code);
+    const auto verified =
+        restore::Verify(world_.store, plan.backup, disk, "scratch", false, Ignore, later->get());
+    return verified.ok() ? "" : failure::ReasonOf(verified.error());
   }
 
   BackupWorld world_;

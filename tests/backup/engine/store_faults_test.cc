@@ -117,8 +117,7 @@ class FaultRun {
   using Time = std::chrono::system_clock::time_point;
 
   Result<std::string> SaveTo(ObjectStore& store) {
-    return TRY(snapshot::Save(*client_, store, {.cluster_name = "db"}, clock_.WallNow(), Ignore,
-                              stage_))
+    return TRY(snapshot::Save(*client_, store, {.cluster_name = "db"}, clock_.WallNow(), Ignore))
         .location;
   }
   void Prepare() {
@@ -150,14 +149,14 @@ class FaultRun {
   Status CopyOne(ObjectStore& from, ObjectStore& to) {
     codec::RateLimiter limiter(0, clock_, [](std::chrono::milliseconds) { return false; });
     const snapshot::Entry entry = TRY(snapshot::Find(from, location_));
-    TRY(snapshot::Copy(from, entry, to, limiter, Ignore, stage_));
+    TRY(snapshot::Copy(from, entry, to, limiter, Ignore));
     return {};
   }
   Status RestoreOne() {
     const snapshot::Entry entry = TRY(snapshot::Find(*faulty_, location_));
     offline::RestoreOptions options;
     options.data_directory = "data" + std::to_string(restores_);
-    const auto restored = restore::Restore(*faulty_, entry, disk_, options, false, Ignore, stage_);
+    const auto restored = restore::Restore(*faulty_, entry, disk_, options, false, Ignore);
     if (!restored.ok()) {
       const auto left = disk_.List(options.data_directory);
       EXPECT_TRUE(!left.ok() || left->empty()) << "a partial data directory was left";
@@ -216,10 +215,8 @@ class FaultRun {
 
   bool IsFetchable(ObjectStore& store, const std::string& location) {
     const auto entry = snapshot::Find(store, location);
-    snapshot::Stage stage = snapshot::Stage::kStore;
-    const Status fetched = entry.ok()
-                               ? snapshot::Fetch(store, *entry, disk_, "fetched", Ignore, stage)
-                               : Status(entry.error());
+    const Status fetched = entry.ok() ? snapshot::Fetch(store, *entry, disk_, "fetched", Ignore)
+                                      : Status(entry.error());
     if (!fetched.ok()) ADD_FAILURE() << location << ": " << fetched.error().message;
     return fetched.ok();
   }
@@ -255,7 +252,6 @@ class FaultRun {
   InProcessMember member_;
   std::unique_ptr<etcdclient::Client> client_ = member_.client();
   std::string location_;
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   int restores_ = 0;
   std::int64_t archived_ = 0;
 };

@@ -28,20 +28,18 @@ class StoredBackups : public testing::Test {
     member_.revision = revision;
     snapshot::SaveOptions options{.cluster_name = "db"};
     if (encrypted) options.key = key_;
-    snapshot::Stage stage = snapshot::Stage::kArguments;
-    const auto saved = snapshot::Save(member_, store_, options,
-                                      begin_ + std::chrono::seconds(seconds), Ignore, stage);
+    const auto saved =
+        snapshot::Save(member_, store_, options, begin_ + std::chrono::seconds(seconds), Ignore);
     EXPECT_TRUE(saved.ok()) << saved.error().message;
     return saved.ok() ? saved->location : "";
   }
 
   // Downloads the snapshot into the file Fetched().
   Status FetchFrom(objectstore::ObjectStore& store, const std::string& location) {
-    stage_ = snapshot::Stage::kBackup;
     snapshot::Entry entry = TRY(snapshot::Find(store, location));
     TRY(snapshot::Unlock(store, codec::Keys(disk_, scratch_.path() + "/keys", allow_unencrypted_),
                          entry));
-    return snapshot::Fetch(store, entry, disk_, Fetched(), Ignore, stage_);
+    return snapshot::Fetch(store, entry, disk_, Fetched(), Ignore);
   }
   std::string Fetched() const { return scratch_.path() + "/fetched"; }
 
@@ -59,7 +57,6 @@ class StoredBackups : public testing::Test {
   objectstore::DirectoryStore store_{disk_, scratch_.path() + "/store"};
   objectstore::DirectoryStore other_{disk_, scratch_.path() + "/other"};
   FakeMember member_;
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
   bool allow_unencrypted_ = true;
 };
 

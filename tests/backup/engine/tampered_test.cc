@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "backup/archive/archiver.h"
+#include "backup/contract/failure.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/restore/archive_history.h"
 #include "backup/restore/restore.h"
@@ -59,7 +60,7 @@ class TamperedTest : public testing::Test {
   std::string SaveOne(const std::optional<codec::SealKey>& key) {
     const std::chrono::system_clock::time_point now(std::chrono::hours(490'000));
     const auto saved =
-        snapshot::Save(*client_, store_, {.cluster_name = "db", .key = key}, now, Ignore, stage_);
+        snapshot::Save(*client_, store_, {.cluster_name = "db", .key = key}, now, Ignore);
     EXPECT_TRUE(saved.ok()) << saved.error().message;
     return saved->location;
   }
@@ -69,14 +70,13 @@ class TamperedTest : public testing::Test {
 
   // "" when it was restored; otherwise the reason and the error's text.
   std::string RestoreFrom(const std::string& location, offline::LaterHistory* later = nullptr) {
-    stage_ = snapshot::Stage::kBackup;
     const auto restored = [&]() -> Status {
       snapshot::Entry entry = TRY(snapshot::Find(store_, location));
       TRY(snapshot::Unlock(store_, codec::Keys(disk_, "keys", true), entry));
       offline::RestoreOptions options;
       options.data_directory = "data";
       options.later = later;
-      TRY(restore::Restore(store_, entry, disk_, options, false, Ignore, stage_));
+      TRY(restore::Restore(store_, entry, disk_, options, false, Ignore));
       return {};
     }();
     if (restored.ok()) {
@@ -85,7 +85,7 @@ class TamperedTest : public testing::Test {
     }
     const auto left = disk_.List("data");
     EXPECT_THAT(left.ok() ? *left : std::vector<std::string>(), testing::IsEmpty());
-    return snapshot::ReasonOf(stage_, restored.error().code) + ": " + restored.error().message;
+    return failure::ReasonOf(restored.error()) + ": " + restored.error().message;
   }
   void CheckObject(const std::string& key, const std::string& location) {
     const std::string good = Read(key);
@@ -108,7 +108,6 @@ class TamperedTest : public testing::Test {
   objectstore::DirectoryStore store_{disk_, "store"};
   InProcessMember member_;
   std::unique_ptr<etcdclient::Client> client_ = member_.client();
-  snapshot::Stage stage_ = snapshot::Stage::kArguments;
 };
 
 TEST_F(TamperedTest, RefusesAModifiedCompressedBackup) {
@@ -181,8 +180,7 @@ TEST_F(TamperedTest, RefusesAModifiedSegment) {
         if (wanted == key_.name && id == key_.Id()) return key_;
         return Error{Code::kFailedPrecondition, "no such key"};
       };
-      const auto later =
-          restore::ArchivedHistory::Open(store_, std::move(plan), target, find, stage_);
+      const auto later = restore::ArchivedHistory::Open(store_, std::move(plan), target, find);
       return later.ok() ? RestoreFrom(location, later->get()) : later.error().message;
     };
     ASSERT_TRUE(store_.Put(name, good).ok());

@@ -5,6 +5,7 @@
 #include "backup/archive/archive_report.h"
 #include "backup/archive/copy_archive.h"
 #include "backup/archive/restore_plan.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/cluster_lineage.h"
 #include "tests/backup/engine/backup_world.h"
 
@@ -104,8 +105,7 @@ TEST_F(TimelinesTest, RecordsAreCopiedWithTheArchiveAndDeletedWithTheLastBackup)
   Bucket second_bucket;
   MemoryStore copy(second_bucket);
   codec::RateLimiter limiter(0, world_.clock, [](std::chrono::milliseconds) { return false; });
-  snapshot::Stage stage = snapshot::Stage::kStore;
-  ASSERT_TRUE(archive::CopyArchive(world_.store, BackupWorld::kFolder, copy, limiter, stage).ok());
+  ASSERT_TRUE(archive::CopyArchive(world_.store, BackupWorld::kFolder, copy, limiter).ok());
   const std::vector<snapshot::Entry> entries = snapshot::List(world_.store, "").value();
   for (const snapshot::Entry& entry : entries) {
     ASSERT_TRUE(snapshot::Delete(world_.store, entry.location).ok());
@@ -149,9 +149,8 @@ TEST(ClusterLineageTest, LatestDoesNotChooseAClusterThatStartedEmpty) {
   EXPECT_EQ(snapshot::Find(store, "ns/db/latest")->manifest.cluster_uid, "adopted");
   EXPECT_EQ(snapshot::FindEarlierCluster(store, put("empty", "b", 1)).value()->location,
             "ns/db/adopted/2-12");
-  snapshot::Stage stage = snapshot::Stage::kArguments;
-  const Error refused = snapshot::Find(store, "ns/db/latest", stage).error();
-  EXPECT_EQ(snapshot::ReasonOf(stage, refused.code), "AmbiguousSource");
+  const Error refused = snapshot::Find(store, "ns/db/latest").error();
+  EXPECT_EQ(failure::ReasonOf(refused), "AmbiguousSource");
   EXPECT_THAT(refused.message, HasSubstr("specify ns/db/adopted/latest or ns/db/empty/latest"));
   EXPECT_TRUE(snapshot::Find(store, "ns/db/empty/latest").ok());
   put("restored", "c", 1'000'000'500);
