@@ -22,8 +22,10 @@ namespace {
 Status RequireComplete(io::Disk& disk, const std::string& path) {
   const auto checked = TRY(backup::offline::CheckCompleteness(disk, path, {}));
   if (!checked.defect) return {};
-  return Error{Code::kDataLoss, "snapshot " + path + " is incomplete: " + *checked.defect +
-                                    "; take a snapshot of another member"};
+  return Error{Code::kDataLoss,
+               "snapshot " + path + " is incomplete: " + *checked.defect +
+                   "; take a snapshot of another member",
+               backup_contract::kReasonBackupDamaged};
 }
 
 // Writes to path + ".part". The file gets its name only when it is complete and synced.
@@ -77,7 +79,12 @@ cli::Exit SaveSnapshot(cli::Session& session, const std::vector<std::string>& wo
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
   const auto saved = SaveTo(session, **client, endpoints[0], words[0]);
-  if (!saved.ok()) return cli::Exit::Fail(cli::kExitInterrupted, saved.error().message);
+  if (!saved.ok()) {
+    // etcdctl reports every failed transfer as interrupted, but does not check for completeness.
+    const bool incomplete = saved.error().reason == backup_contract::kReasonBackupDamaged;
+    return cli::Exit::Fail(incomplete ? cli::kExitError : cli::kExitInterrupted,
+                           saved.error().message);
+  }
   session.out() << "Snapshot saved at " << words[0] << "\n";
   if (!saved->version.empty()) session.out() << "Server version " << saved->version << "\n";
   return cli::Exit::Ok();
