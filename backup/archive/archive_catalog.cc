@@ -18,6 +18,7 @@ constexpr const char* kHeartbeatName = "current.json";
 constexpr std::string_view kMarkPrefix = "current-";
 constexpr std::string_view kUntimedPrefix = "untimed-";
 constexpr std::string_view kKeyChangePrefix = "key-";
+constexpr std::string_view kForkPrefix = "fork-";
 constexpr std::string_view kLabelPrefix = "timeline-";
 constexpr std::uint64_t kHeartbeatBytesMax = 4096;
 
@@ -117,6 +118,12 @@ std::int64_t ArchiveLine::last() const {
   return last;
 }
 
+bool ArchiveLine::Contains(std::int64_t revision) const {
+  return std::ranges::any_of(segments, [&](const StoredSegment& segment) {
+    return segment.first <= revision && revision <= segment.last;
+  });
+}
+
 bool ArchiveLine::CanVerifyAfter(std::int64_t revision) const {
   return std::ranges::binary_search(key_changes, revision + 1) ||
          std::ranges::none_of(segments, [&](const StoredSegment& segment) {
@@ -172,6 +179,11 @@ std::string KeyOfUntimed(const std::string& path, const UntimedSpan& span) {
 
 std::string KeyOfKeyChange(const std::string& path, std::int64_t revision) {
   return path + "/" + std::string(kKeyChangePrefix) + snapshot::RevisionText(revision);
+}
+
+std::string KeyOfFork(const std::string& path, const ForkMarker& fork) {
+  return path + "/" + std::string(kForkPrefix) + snapshot::RevisionText(fork.revision) + "-" +
+         std::to_string(fork.line) + "-" + snapshot::TimeText(fork.at);
 }
 
 std::string KeyOfLabel(const std::string& path, const std::string& timeline) {
@@ -243,6 +255,8 @@ void LineCollector::Add(const objectstore::ObjectInfo& object) {
         {span->at(0), snapshot::TimeOfNumber(span->at(1)), snapshot::TimeOfNumber(span->at(2))});
   } else if (const auto revision = NumbersAfter(kKeyChangePrefix, name, 1)) {
     line.key_changes.push_back(revision->front());
+  } else if (const auto fork = NumbersAfter(kForkPrefix, name, 3)) {
+    line.forks.push_back({fork->at(0), fork->at(1), snapshot::TimeOfNumber(fork->at(2))});
   } else if (name.starts_with(kLabelPrefix)) {
     const std::string_view id = name.substr(kLabelPrefix.size());
     if (backup_contract::IsTimelineId(id)) line.label = id;
@@ -260,7 +274,8 @@ Result<std::vector<ArchiveLine>> LineCollector::Finish(objectstore::ObjectStore&
       KeepNewer(line.heartbeat, TRY(ReadHeartbeat(store, KeyOfHeartbeat(path))));
     // Skip folders that only look like a line: a namespace may be called "archive", and a cluster
     // in it may have the name of a line.
-    if (found.has_current || line.begin() || !line.label.empty() || !line.untimed.empty()) {
+    if (found.has_current || line.begin() || !line.label.empty() || !line.untimed.empty() ||
+        !line.forks.empty()) {
       lines.push_back(std::move(line));
     }
   }
@@ -293,6 +308,7 @@ std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines) {
     ArchiveLine& into = merged.back();
     if (into.label.empty()) into.label = line.label;
     AppendAll(into.segments, line.segments);
+    AppendAll(into.forks, line.forks);
     AppendAll(into.marks, line.marks);
     AppendAll(into.untimed, line.untimed);
     AppendAll(into.key_changes, line.key_changes);
@@ -303,6 +319,7 @@ std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines) {
       return std::tuple(segment.first, segment.last, segment.from, segment.until);
     });
     SortUnique(line.marks, [](const Heartbeat& mark) { return std::pair(mark.revision, mark.at); });
+    SortUnique(line.forks, std::identity());
     SortUnique(line.untimed, std::identity());
     SortUnique(line.key_changes, std::identity());
   }

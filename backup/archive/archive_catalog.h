@@ -9,7 +9,7 @@
 // A segment's name contains its revisions and times, so a listing is enough to plan a restore.
 // Segments may overlap if two archivers were running; a revision then has the same changes in both.
 // A new line starts with each new timeline, and when the archiver finds that the cluster's history
-// was rolled back. A backup belongs to one line, and a restore never crosses lines.
+// was rolled back. A backup belongs to one line, and a restore changes lines only at a fork.
 //
 // Thread: one.
 #pragma once
@@ -52,6 +52,7 @@ struct StoredSegment {
   std::uint64_t bytes = 0;
   std::shared_ptr<const KeyRef> encryption_key{};  // null: unknown; see segment_keys.h
   bool key_missing = false;                        // set by ExcludeKeys
+  bool damaged = false;                            // set by MarkDamagedSegments
 
   std::string key() const;
   // True if the archiver was catching up, and the backlog continues in the next segment.
@@ -80,6 +81,15 @@ struct UntimedSpan {
   auto operator<=>(const UntimedSpan&) const = default;
 };
 
+// ForkMarker: at the time `at`, the cluster's history was that of an earlier line up to `revision`.
+struct ForkMarker {
+  std::int64_t revision = 0;
+  std::int64_t line = 0;  // of the same cluster ID
+  snapshot::ArchiveTime at;
+
+  auto operator<=>(const ForkMarker&) const = default;
+};
+
 struct ArchiveLine {
   std::string folder;  // the cluster's folder, which also holds its backups
   std::uint64_t cluster = 0;
@@ -91,12 +101,14 @@ struct ArchiveLine {
   std::vector<Heartbeat> marks;  // heartbeats stored as markers (see PutHeartbeat), oldest first
   std::vector<UntimedSpan> untimed;
   std::vector<std::int64_t> key_changes;  // first revisions of segments with a new encryption key
+  std::vector<ForkMarker> forks;
 
   std::string path() const;  // the folder of the line's objects
   // The time from which the line has all changes; nullopt: the line is empty.
   std::optional<snapshot::ArchiveTime> begin() const;
   snapshot::ArchiveTime end() const;  // the latest time that the line covers
   std::int64_t last() const;          // the newest revision in it; 0: none
+  bool Contains(std::int64_t revision) const;
   // Whether a restore can check that the next revision continues a backup of `revision`. It cannot
   // if the segment that ends there has a missing key, unless a key-change marker shows that the
   // next segment has a RevisionDigest.
@@ -114,6 +126,7 @@ std::string KeyOfHeartbeat(const std::string& path);
 std::string KeyOfMark(const std::string& path, const Heartbeat& mark);
 std::string KeyOfUntimed(const std::string& path, const UntimedSpan& span);
 std::string KeyOfKeyChange(const std::string& path, std::int64_t revision);
+std::string KeyOfFork(const std::string& path, const ForkMarker& fork);
 std::string KeyOfLabel(const std::string& path, const std::string& timeline);
 // nullopt: the object is not a segment.
 std::optional<StoredSegment> ParseSegmentName(std::string_view name);

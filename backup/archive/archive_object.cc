@@ -22,18 +22,6 @@ std::string_view ContextOf(std::string_view name) {
   return at == std::string_view::npos ? name : name.substr(at);
 }
 
-// REQUIRES: the object starts with kSealedMagic.
-Result<std::string> OpenSegment(std::string_view object, std::string_view name,
-                                const FindKey& find_key) {
-  const KeyRef needed = TRY(ParseSegmentKey(object));
-  if (!find_key) {
-    return failure::KeyMissing("the segment is encrypted with key " + needed.name +
-                               ": pass --encryption-keys");
-  }
-  const codec::SealKey key = TRY(find_key(needed.name, needed.id));
-  return codec::Open(key, ContextOf(name), object.substr(object.find('\n') + 1));
-}
-
 Result<Segment> ParseObject(std::string_view object, std::string_view name,
                             const FindKey& find_key) {
   if (!object.starts_with(kSealedMagic)) return Segment::Parse(object);
@@ -70,7 +58,8 @@ KeyRef KeyRefOf(const std::optional<codec::SealKey>& key) {
 
 // "quorate sealed archive 1 KEY-ID KEY-NAME\n", then the sealed stream.
 Result<KeyRef> ParseSegmentKey(std::string_view object) {
-  if (!object.starts_with(kSealedMagic)) return KeyRef();
+  if (object.starts_with(kAnySegmentMagic)) return KeyRef();
+  if (!object.starts_with(kSealedMagic)) return failure::Damaged("the segment has no header");
   const std::size_t line = object.find('\n');
   const std::string_view head = object.substr(kSealedMagic.size(), line - kSealedMagic.size());
   const std::size_t space = head.find(' ');
@@ -98,6 +87,18 @@ std::string SealSegment(std::string segment, std::string_view name,
          codec::Seal(*key, ContextOf(name), segment);
 }
 
+Result<std::string> OpenSegment(std::string_view object, std::string_view name,
+                                const FindKey& find_key) {
+  if (!object.starts_with(kSealedMagic)) return std::string(object);
+  const KeyRef needed = TRY(ParseSegmentKey(object));
+  if (!find_key) {
+    return failure::KeyMissing("the segment is encrypted with key " + needed.name +
+                               ": pass --encryption-keys");
+  }
+  const codec::SealKey key = TRY(find_key(needed.name, needed.id));
+  return codec::Open(key, ContextOf(name), object.substr(object.find('\n') + 1));
+}
+
 Result<std::string> GetSegment(objectstore::ObjectStore& store, const std::string& key) {
   return objectstore::Get(store, key, kObjectBytesMax);
 }
@@ -111,10 +112,11 @@ Result<Segment> ReadSegment(objectstore::ObjectStore& store, const std::string& 
 Result<Segment> ParseStoredSegment(objectstore::ObjectStore& store, const std::string& key,
                                    std::string_view object, const FindKey& find_key,
                                    bool sealed_only) {
-  if (sealed_only && !object.starts_with(kSealedMagic)) {
+  auto segment = ParseNamed(store, object, key, find_key);
+  if (segment.ok() && sealed_only && !object.starts_with(kSealedMagic)) {
     return codec::NotEncrypted("segment " + store.AddressOf(key));
   }
-  return ParseNamed(store, object, key, find_key);
+  return segment;
 }
 
 Result<std::string> ReadStoredSegment(objectstore::ObjectStore& store, const std::string& key) {

@@ -37,6 +37,10 @@ Result<KeyRef> ReadSegmentKey(objectstore::ObjectStore& store, const std::string
 std::string SealSegment(std::string segment, std::string_view name,
                         const std::optional<codec::SealKey>& key);
 
+// The reverse. Errors: those of find_key; kDataLoss.
+Result<std::string> OpenSegment(std::string_view object, std::string_view name,
+                                const FindKey& find_key);
+
 // Reads and verifies one segment. An empty find_key means that there are no keys. With sealed_only,
 // an unencrypted segment is refused. Errors: the store's, those of find_key, NotEncrypted, and
 // kDataLoss, also if the content does not match the object's name.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "backup/archive/archive_trim.h"
+#include "backup/archive/cluster_manifests.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -10,7 +11,8 @@ namespace {
 constexpr std::chrono::hours kArchiverSilence{24};
 
 // Returns how many objects the archive had.
-Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const StoreContents& contents) {
+Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const std::string& folder,
+                              const StoreContents& contents) {
   std::size_t deleted = 0;
   for (const ArchiveLine& line : MergeLines(contents.lines)) {
     for (const auto& object : TRY(store.List(line.path() + "/"))) {
@@ -20,6 +22,10 @@ Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const StoreConten
   }
   for (const snapshot::StoredTimeline& timeline : contents.timelines)
     TRY(store.Delete(timeline.key()));
+  for (const snapshot::DamageMarker& marker : TRY(snapshot::ListDamageMarkers(store, folder))) {
+    if (marker.folder == folder) TRY(store.Delete(marker.key));
+  }
+  TRY(DeleteManifests(store, folder));
   return deleted;
 }
 
@@ -36,13 +42,12 @@ Result<std::size_t> DeleteOrphans(objectstore::ObjectStore& store, const std::st
   });
   const bool written = std::ranges::any_of(
       contents.lines, [&](const ArchiveLine& line) { return line.end() > now - kArchiverSilence; });
-  const bool nothing = contents.lines.empty() && contents.timelines.empty();
-  if (nothing || (written && !cluster_gone)) return std::size_t{0};
+  if (written && !cluster_gone) return std::size_t{0};
   contents.entries = TRY(snapshot::List(store, folder));
   std::erase_if(contents.entries, [&](const snapshot::Entry& entry) {
     return snapshot::FolderAbove(entry.location) != folder;
   });
-  if (contents.entries.empty()) return DeleteAll(store, contents);
+  if (contents.entries.empty()) return DeleteAll(store, folder, contents);
   AssignTimelines(contents.entries, contents.timelines);
   return TrimArchive(store, contents, now, {});
 }

@@ -102,6 +102,17 @@ Result<Resumed> ResumeLine(objectstore::ObjectStore& store, const std::string& f
   return Resumed{.next_line = next_line};
 }
 
+Result<std::vector<ArchiveLine>> ListLineEnds(objectstore::ObjectStore& store,
+                                              const std::string& folder, std::uint64_t cluster,
+                                              std::int64_t from_revision) {
+  std::vector<ArchiveLine> lines;
+  for (const std::uint32_t number : TRY(LineNumbers(store, folder, cluster))) {
+    auto ends = TRY(ListEnds(store, FolderOfLine(folder, cluster, number), from_revision));
+    if (!ends.empty()) lines.push_back(std::move(ends.front()));
+  }
+  return lines;
+}
+
 ArchivePosition NewLine(std::uint64_t cluster, std::uint32_t line, const std::string& timeline,
                         std::int64_t revision, snapshot::ArchiveTime at) {
   return {.cluster = cluster,

@@ -37,6 +37,7 @@ struct ArchivePosition {
   std::int64_t optional_until = 0;
   std::optional<KeyRef> last_key{};  // of the line's last segment; nullopt: none, or unknown
   std::int64_t last_stored = 0;      // the last revision of that segment; 0: unknown
+  std::string fork_point{};          // as in SegmentHead
 };
 
 // Resumed: the end of the newest line.
@@ -50,6 +51,11 @@ struct Resumed {
 Result<Resumed> ResumeLine(objectstore::ObjectStore& store, const std::string& folder,
                            const snapshot::Timelines& timelines, const ClusterState& state,
                            const FindKey& find_key);
+
+// The cluster's lines, newest first, each with at least its segments from this revision on.
+Result<std::vector<ArchiveLine>> ListLineEnds(objectstore::ObjectStore& store,
+                                              const std::string& folder, std::uint64_t cluster,
+                                              std::int64_t from_revision);
 
 // Returns the position of a new line whose first segment contains `revision`, which the cluster had
 // at the time `at`. A restore compares that revision with its base backup. Pure.

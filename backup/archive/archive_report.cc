@@ -127,6 +127,7 @@ std::string ToJson(const std::vector<RecoveryRange>& ranges) {
 std::string CatalogJson(const StoreContents& contents) {
   Json backups = Json::array();
   for (const snapshot::Entry& entry : contents.entries) {
+    if (contents.foreign.contains(snapshot::FolderAbove(entry.location))) continue;
     const snapshot::Manifest& manifest = entry.manifest;
     backups.push_back({{"location", entry.location},
                        {"created", manifest.created},

@@ -1,4 +1,4 @@
-// ArchiveReport: the machine-readable output of the archiver and of `backup moments`.
+// ArchiveReport: the machine-readable output of the archiver and of `backup ranges`.
 //
 //   {"clusterId":"cafe","revision":99,"clusterRevision":99,"firstRevision":12,
 //    "completeUntil":"2026-12-24T02:40:00.120Z","lagSeconds":3.1,"gap":"","problem":"",...}

@@ -11,7 +11,6 @@ namespace quorate::backup::archive {
 namespace {
 
 constexpr std::string_view kSegmentMagic = "quorate archive 1\n";
-constexpr std::string_view kAnySegmentMagic = "quorate archive ";
 constexpr std::size_t kSegmentDigestBytes = 32;
 
 enum Field : std::uint32_t {
@@ -30,6 +29,7 @@ enum Field : std::uint32_t {
   kDeletion = 13,
   kTimeline = 14,
   kPrevious = 15,
+  kForkPoint = 16,
 };
 
 // The field of mvccpb.KeyValue with this name.
@@ -105,6 +105,7 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
   fields::AppendNumber(front, kAuthRevision, static_cast<std::uint64_t>(head.auth_revision));
   if (!head.timeline.empty()) fields::AppendText(front, kTimeline, head.timeline);
   if (!head.previous.empty()) fields::AppendText(front, kPrevious, head.previous.bytes());
+  if (!head.fork_point.empty()) fields::AppendText(front, kForkPoint, head.fork_point);
   front += leases_;
   std::string object(kSegmentMagic);
   const auto keep = [&](std::string_view bytes) -> Status {
@@ -153,6 +154,7 @@ Status Segment::Check() {
     if (reader.field() == kAuthRevision) head_.auth_revision = reader.signed_number();
     if (reader.field() == kTimeline) head_.timeline = reader.text();
     if (reader.field() == kPrevious) head_.previous = RevisionDigest(std::string(reader.text()));
+    if (reader.field() == kForkPoint) head_.fork_point = reader.text();
     if (reader.field() == kLeaseId) lease = reader.signed_number();
     if (reader.field() == kLeaseTtl) leases_[lease] = reader.signed_number();
   }

@@ -31,6 +31,9 @@
 
 namespace quorate::backup::archive {
 
+// How an unencrypted segment of any format starts.
+inline constexpr std::string_view kAnySegmentMagic = "quorate archive ";
+
 struct SegmentHead {
   std::uint64_t cluster = 0;  // the cluster's id
   std::uint32_t line = 1;     // the line of the archive (archive_catalog.h)
@@ -46,6 +49,7 @@ struct SegmentHead {
   std::string timeline{};          // as known to the archiver; empty in segments of 0.2.0
   // Of the revision before `first`. Empty in segments of 0.2.0, and if that revision was compacted.
   RevisionDigest previous{};
+  std::string fork_point{};  // ForkPointOf the timeline, as known to the archiver
 
   bool operator==(const SegmentHead&) const = default;
 };

@@ -5,6 +5,7 @@
 
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/segment_keys.h"
+#include "backup/contract/failure.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -14,12 +15,15 @@ constexpr std::chrono::seconds kBackupListingInterval{60};
 constexpr std::chrono::seconds kUrgentListingInterval{10};
 
 // Merges consecutive segments with the same key, so that a month of them takes little memory.
-// Partial ones stay separate, because SplitByTimeline needs them.
+// Partial ones stay separate, because SplitByTimeline needs them. So do damaged ones, and those
+// with which the archiver had caught up, which FindForks needs.
 void JoinSegments(ArchiveLine& line) {
   std::vector<StoredSegment> joined;
   for (const StoredSegment& segment : line.segments) {
-    if (joined.empty() || joined.back().last + 1 != segment.first || joined.back().partial() ||
-        segment.partial() || !joined.back().HasSameKey(segment)) {
+    const bool caught_up = joined.size() < 2 || joined[joined.size() - 2].partial();
+    if (caught_up || segment.damaged || joined.back().damaged ||
+        joined.back().last + 1 != segment.first || joined.back().partial() || segment.partial() ||
+        !joined.back().HasSameKey(segment)) {
       joined.push_back(segment);
       continue;
     }
@@ -98,7 +102,14 @@ ArchiveSurvey::Listing ArchiveSurvey::ListBackups(objectstore::ObjectStore& stor
   if (!entries.ok()) return {entries.error()};
   auto timelines = snapshot::ListTimelines(store, folder);
   if (!timelines.ok()) return {timelines.error()};
-  return {.contents = StoreContents{std::move(entries).value(), {}, std::move(timelines).value()}};
+  const auto markers = snapshot::ListDamageMarkers(store, folder);
+  if (!markers.ok()) return {markers.error()};
+  StoreContents contents{std::move(entries).value(),
+                         {},
+                         std::move(timelines).value(),
+                         snapshot::FindDamaged(store, *markers)};
+  snapshot::MarkDamaged(contents.damaged, contents.entries);
+  return {.contents = std::move(contents)};
 }
 
 void ArchiveSurvey::Take(Listing listing) {
@@ -110,12 +121,14 @@ void ArchiveSurvey::Take(Listing listing) {
   if (listing.whole) {
     whole_at_ = clock_.Now() + kWholeListingInterval;
     missing_keys_.clear();
-  } else if (listing.contents->timelines != listed_->timelines) {
-    // Joined segments may span the start of the new timeline.
+  } else if (listing.contents->timelines != listed_->timelines ||
+             listing.contents->damaged != listed_->damaged) {
+    // Joined segments may span the start of the new timeline, or a damaged segment.
     listed_.reset();
     started_at_.reset();
     return;
   } else {
+    listing.contents->timelines = std::move(listed_->timelines);  // with their records
     listing.contents->lines = std::move(listed_->lines);
   }
   listed_ = std::move(listing.contents);
@@ -159,6 +172,30 @@ void ArchiveSurvey::CheckKeys() {
   }
 }
 
+void ArchiveSurvey::NoteAuthRevision(std::uint64_t revision) {
+  if (auth_revision_ != 0 && revision > auth_revision_)
+    auth_changed_at_ = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  auth_revision_ = revision;
+}
+
+bool ArchiveSurvey::HasCurrentUsers(const snapshot::Entry& backup) {
+  if (opened_.location != backup.location) {
+    opened_ = backup;
+    const auto open = [&]() -> Status {
+      const auto key = TRY(options_.find_key(backup.manifest.key, backup.manifest.key_id));
+      const std::string text =
+          TRY(objectstore::Get(store_, backup.location + "/" + std::string(snapshot::kManifestName),
+                               snapshot::kManifestBytesMax));
+      opened_.manifest = TRY(snapshot::OpenManifest(text, key));
+      return {};
+    };
+    const Status opened = backup.manifest.encrypted() && options_.find_key ? open() : Status();
+    if (!opened.ok() && failure::IsTransient(opened.error())) opened_.location.clear();
+  }
+  const auto& auth = opened_.manifest.inventory.auth;
+  return auth ? auth->revision >= auth_revision_ : snapshot::CreatedAt(backup) >= auth_changed_at_;
+}
+
 bool ArchiveSurvey::HasTimelineAfter(const std::string& timeline) const {
   return listed_ && snapshot::TimelineOf(listed_->timelines, folder_, timeline,
                                          snapshot::ArchiveTime::max()) != timeline;
@@ -177,6 +214,7 @@ std::optional<StoreContents> ArchiveSurvey::View() const {
     for (StoredSegment& kept : line.segments) kept.first = std::max(kept.first, revision + 1);
   }
   view.lines = SplitByTimeline(std::move(view.lines), view.timelines);
+  MarkDamagedSegments(view);
   ExcludeKeys(missing_keys_, view);
   AssignTimelines(view.entries, view.timelines);
   return view;
@@ -191,7 +229,7 @@ LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::str
   if (line == view.lines.end()) return coverage;
   std::int64_t reached = 0;
   for (const StoredSegment& segment : line->segments) {
-    if (segment.key_missing) continue;
+    if (segment.key_missing || segment.damaged) continue;
     if (reached == 0 || segment.first > reached + 1) coverage.first_revision = segment.first;
     reached = std::max(reached, segment.last);
   }
@@ -200,14 +238,14 @@ LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::str
   if (const std::int64_t first = coverage.first_revision; first != 0) {
     oldest_base = line->CanVerifyAfter(first - 1) ? first - 1 : first;
   }
-  coverage.has_base = std::ranges::any_of(view.entries, [&](const snapshot::Entry& entry) {
+  for (const snapshot::Entry& entry : view.entries) {
     // After a key change, a new base backup is needed so that the old key can be retired.
     const bool before_key_change = keys_since_ && entry.manifest.key_id != key_.id &&
                                    snapshot::CreatedAt(entry) <= *keys_since_;
-    if (before_key_change) return false;
-    return entry.problem.empty() && entry.manifest.revision >= oldest_base &&
-           LineOf(view.lines, entry) == &*line;
-  });
+    if (before_key_change || !entry.problem.empty() || entry.manifest.revision < oldest_base)
+      continue;
+    if (LineOf(view.lines, entry) == &*line) coverage.base = &entry;
+  }
   return coverage;
 }
 

@@ -2,9 +2,9 @@
 // segments.
 //
 // Every hour it lists the cluster's whole folder and trims the archive. In between it lists only
-// backups and timelines, and the archiver reports what it stores. With a pool, listings run on
-// another thread, because listing a large archive takes minutes. After each listing it checks that
-// the encryption keys are still available.
+// backups, timelines and damage markers, and the archiver reports what it stores. With a pool,
+// listings run on another thread, because listing a large archive takes minutes. After each listing
+// it checks that the encryption keys are still available.
 //
 // Ownership: borrows store, pool and clock.
 // Thread: one.
@@ -32,12 +32,13 @@ struct SurveyOptions {
   StorePool* pool = nullptr;              // null: Tick does the work itself
   KeyCheck is_usable{};                   // empty: keys are not checked
   std::function<void(const std::string&)> log{};
+  FindKey find_key{};
 };
 
 // LineCoverage: how much of the line that an archiver writes can be used.
 struct LineCoverage {
-  std::int64_t first_revision = 0;  // start of its gap-free end; 0: it has no segment
-  bool has_base = false;            // its end has a base backup
+  std::int64_t first_revision = 0;        // start of its gap-free end; 0: it has no segment
+  const snapshot::Entry* base = nullptr;  // the newest base backup of its end, in the view
 };
 
 class ArchiveSurvey {
@@ -58,6 +59,11 @@ class ArchiveSurvey {
   void ChangeKey(KeyRef key);
   // The line's segments up to this revision end with a damaged one.
   void DiscardUpTo(const std::string& path, std::int64_t revision) { lost_[path] = revision; }
+
+  // The cluster's revision of users and roles; 0: unknown.
+  void NoteAuthRevision(std::uint64_t revision);
+  // False if users or roles are known to have changed since this backup.
+  bool HasCurrentUsers(const snapshot::Entry& backup);
 
   // Whether the store has the record of a later timeline than this one.
   bool HasTimelineAfter(const std::string& timeline) const;
@@ -100,6 +106,9 @@ class ArchiveSurvey {
   // archiver yet, so its key is not checked.
   std::optional<snapshot::ArchiveTime> keys_since_;
   std::map<std::string, std::int64_t> lost_;  // see DiscardUpTo
+  std::uint64_t auth_revision_ = 0;
+  snapshot::ArchiveTime auth_changed_at_;  // when a change of it was last seen
+  snapshot::Entry opened_;                 // the last backup whose sealed manifest was read
 };
 
 }  // namespace quorate::backup::archive

@@ -4,6 +4,7 @@
 #include <limits>
 #include <optional>
 
+#include "backup/archive/origins.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate::backup::archive {
@@ -75,6 +76,40 @@ std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
   return base == nullptr ? 0 : std::min(since, base->manifest.revision);
 }
 
+bool HasBackupBy(const StoreContents& contents, const std::string& folder,
+                 const std::string& timeline, snapshot::ArchiveTime time) {
+  return std::ranges::any_of(contents.entries, [&](const snapshot::Entry& entry) {
+    return entry.problem.empty() && entry.timeline == timeline &&
+           snapshot::FolderAbove(entry.location) == folder && snapshot::CreatedAt(entry) <= time;
+  });
+}
+
+// Until the live timeline has a base backup, anything may turn out to lead to its fork.
+bool AwaitsBaseBackup(const StoreContents& contents, const std::string& folder) {
+  const std::string live = snapshot::LiveTimeline(contents.timelines, folder).id;
+  return live != backup_contract::kInitialTimeline &&
+         !HasBackupBy(contents, folder, live, snapshot::ArchiveTime::max());
+}
+
+// Keeps what a restore to a time after `cutoff` replays across a fork.
+void KeepForForks(const StoreContents& contents, snapshot::ArchiveTime cutoff,
+                  std::vector<StoredSegment>& expired) {
+  const auto keep = [&](const std::vector<StoredSegment>& chain) {
+    if (chain.empty()) return;
+    std::erase_if(expired, [&](const StoredSegment& segment) {
+      return segment.last >= chain.front().first && segment.first <= chain.back().last &&
+             *segment.line_folder == *chain.front().line_folder;
+    });
+  };
+  for (const Origin& origin : FindOrigins(contents)) {
+    if (!origin.forked() || HasBackupBy(contents, origin.folder, origin.timeline, cutoff)) continue;
+    const SegmentChain own = origin.Chain();
+    if (own.until < cutoff) continue;
+    keep(own.segments);
+    for (const InheritedChanges& changes : origin.inherited) keep(changes.segments);
+  }
+}
+
 // Also removes the deleted segments from `lines`. `expired` must be in the order of the lines.
 Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredSegment>& expired,
                       std::vector<ArchiveLine>& lines, const std::function<bool()>& cancelled) {
@@ -90,6 +125,8 @@ Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredS
         result = cancelled && cancelled() ? Status(Error{Code::kCancelled, "interrupted"})
                                           : store.Delete(segment.key());
       }
+      if (due && result.ok() && segment.damaged)
+        snapshot::ClearDamage(store, line.folder, segment.key());
       if (!due || !result.ok()) kept.push_back(segment);
     }
     line.segments = std::move(kept);
@@ -126,6 +163,7 @@ std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapsh
   const std::vector<ArchiveLine>& lines = contents.lines;
   std::vector<StoredSegment> expired;
   for (const ArchiveLine& line : lines) {
+    if (AwaitsBaseBackup(contents, line.folder)) continue;
     const Oldest oldest = OldestOf(entries, line);
     const std::int64_t first =
         keep_for.count() == 0 ? 0 : FirstNeeded(entries, lines, line, now - keep_for);
@@ -140,7 +178,17 @@ std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapsh
       if (outdated || IsOlder(segment, oldest, now)) expired.push_back(segment);
     }
   }
+  KeepForForks(contents, keep_for.count() == 0 ? snapshot::ArchiveTime{} : now - keep_for, expired);
   return expired;
+}
+
+std::set<std::string> BackupsForForks(const StoreContents& contents) {
+  std::set<std::string> locations;
+  for (const Origin& origin : FindOrigins(contents)) {
+    if (origin.forked() && AwaitsBaseBackup(contents, origin.folder))
+      locations.insert(origin.backup->location);
+  }
+  return locations;
 }
 
 Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, StoreContents& contents,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/archive/cluster_manifests.h"
+#include "backup/archive/fork_search.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
 
@@ -19,13 +21,6 @@ constexpr std::chrono::seconds kHeartbeatInterval{30};  // while the cluster is 
 constexpr std::chrono::minutes kAccessDeniedMax{5};
 constexpr std::size_t kLeasesMax = 100000;
 constexpr int kStallsMax = 3;
-
-std::string RecordOf(const mvccpb::Event& event) {
-  if (event.type() == mvccpb::Event::PUT) return event.kv().SerializeAsString();
-  mvccpb::KeyValue deletion;  // in the form that etcd's backend stores
-  deletion.set_key(event.kv().key());
-  return deletion.SerializeAsString();
-}
 
 std::string Span(std::int64_t first, std::int64_t last) {
   return "revisions " + std::to_string(first) + " to " + std::to_string(last);
@@ -45,7 +40,7 @@ Archiver::Archiver(etcdclient::Client& client, objectstore::ObjectStore& store,
           store, clock, KeyRefOf(options_.key),
           {options_.keep_for, options_.pool,
            options_.find_key ? MakeKeyCheck(options_.find_key, options_.sealed_only) : KeyCheck(),
-           hooks_.log}) {}
+           hooks_.log, options_.find_key}) {}
 
 Status Archiver::Run() {
   milliseconds pause = kPauseMin;
@@ -102,45 +97,65 @@ Result<std::optional<snapshot::Entry>> Archiver::Locate(const ClusterState& stat
   return newest;
 }
 
-// A new line starts at the newest backup of its timeline. Without one, it starts as early as
-// possible, because a backup may be in progress.
+// A new line starts at the fork of its timeline, or else at the newest backup. Without either, it
+// starts now, because a backup may be in progress.
 Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelines& timelines,
                               const std::optional<snapshot::Entry>& newest) {
+  const Status described = StoreManifests(store_, folder_, options_.manifests, options_.key, Now());
+  if (!described.ok())
+    hooks_.log("cannot store the cluster's manifests: " + described.error().message);
   Resumed resumed = TRY(ResumeLine(store_, folder_, timelines, state, options_.find_key));
-  if (hooks_.on_marker) hooks_.on_marker();
-  if (resumed.position) {
-    MoveTo(*std::move(resumed.position));
-    progress_.complete_until = position_->known_until;
-    if (resumed.last_segment.ok()) return {};
-    // The archiver cannot compare the line with the cluster now. A restore does that instead, with
-    // the digest in the next segment.
-    hooks_.log(resumed.last_segment.error().message +
-               "; restoring to a later point needs a new base backup");
-    if (resumed.last_segment.error().code != Code::kFailedPrecondition) {
-      survey_.DiscardUpTo(LinePath(), position_->last);
-    }
-    return {};
-  }
-  const snapshot::StoredTimeline timeline = snapshot::LiveTimeline(timelines, folder_);
-  const auto begin_at = [&](std::int64_t revision, snapshot::ArchiveTime at) {
-    MoveTo(
-        NewLine(state.cluster, resumed.next_line, timeline.id, revision, std::min(at, state.at)));
-  };
-  if (newest && newest->manifest.revision <= state.revision) {
-    begin_at(newest->manifest.revision, snapshot::CreatedAt(*newest));
-    progress_.complete_until = position_->known_until;
-    return {};
-  }
+  snapshot::StoredTimeline timeline = snapshot::LiveTimeline(timelines, folder_);
   const auto given =
       std::ranges::find(options_.timelines, timeline.id, &backup_contract::Timeline::id);
-  const std::int64_t branch = given == options_.timelines.end() ? 0 : given->branch_revision;
-  if (branch > 0 && branch <= state.revision) {
-    begin_at(branch, timeline.start);
-    position_->optional_until = state.revision;
-  } else {
-    begin_at(state.revision, state.at);
+  if (given != options_.timelines.end()) timeline.record = *given;
+  std::int64_t start =
+      std::max(timeline.record.start_revision, newest ? 0 : timeline.record.branch_revision);
+  if (timeline.id != backup_contract::kInitialTimeline && timeline.record.start_revision == 0 &&
+      (!newest || !resumed.position)) {
+    const std::uint32_t line = resumed.position ? resumed.position->line : resumed.next_line;
+    start = TRY(MarkFork(state, timelines, line)).value_or(start);
   }
+  if (hooks_.on_marker) hooks_.on_marker();
+  const auto line_at = [&](std::int64_t revision, snapshot::ArchiveTime at) {
+    return NewLine(state.cluster, resumed.next_line, timeline.id, revision, std::min(at, state.at));
+  };
+  const bool has_base = newest && newest->manifest.revision <= state.revision;
+  ArchivePosition position = line_at(state.revision, state.at);
+  if (newest && has_base)
+    position = line_at(newest->manifest.revision, snapshot::CreatedAt(*newest));
+  if (const std::int64_t needed = position.optional_until; start > 0 && start <= needed) {
+    position = line_at(start, timeline.start);
+    position.optional_until = needed;
+  }
+  if (resumed.position) position = *resumed.position;
+  position.fork_point = snapshot::ForkPointOf(timeline.record);
+  MoveTo(position);
+  if (resumed.position || has_base) progress_.complete_until = position.known_until;
+  if (resumed.last_segment.ok()) return {};
+  // The archiver cannot compare the line with the cluster now. A restore does that instead, with
+  // the digest in the next segment.
+  hooks_.log(resumed.last_segment.error().message +
+             "; restoring to a later point needs a new base backup");
+  if (resumed.last_segment.error().code != Code::kFailedPrecondition)
+    survey_.DiscardUpTo(LinePath(), position.last);
   return {};
+}
+
+Result<std::optional<std::int64_t>> Archiver::MarkFork(const ClusterState& state,
+                                                       const snapshot::Timelines& timelines,
+                                                       std::uint32_t line) {
+  const auto fork = TRY(SearchFork(store_, folder_, timelines, member_, state, options_.find_key,
+                                   options_.sealed_only));
+  if (!fork) return std::optional<std::int64_t>();
+  ArchiveLine stored;
+  stored.folder = folder_;
+  stored.cluster = state.cluster;
+  stored.line = line;
+  stored.forks = {*fork};
+  TRY(PutMarker(store_, KeyOfFork(stored.path(), *fork)));
+  survey_.Add(std::move(stored));
+  return std::optional(fork->revision);
 }
 
 void Archiver::MoveTo(ArchivePosition position) {
@@ -150,6 +165,7 @@ void Archiver::MoveTo(ArchivePosition position) {
   due_.check = {};
   due_.heartbeat = {};
   survey_.Expire();
+  survey_.NoteAuthRevision(0);
   progress_.timeline = position_->timeline;
   progress_.revision = position_->last;
   progress_.complete_until.reset();
@@ -348,6 +364,7 @@ void Archiver::LearnAuthRevision() {
         "backup");
   }
   auth_revision_ = revision;
+  survey_.NoteAuthRevision(status->authrevision());
 }
 
 // If the key cannot be read, continuing with the one in memory is better than not archiving.
@@ -433,7 +450,8 @@ Status Archiver::Store() {
                    .until = {},
                    .auth_revision = auth_revision_,
                    .timeline = position_->timeline,
-                   .previous = before_writer_};
+                   .previous = before_writer_,
+                   .fork_point = position_->fork_point};
   ArchiveLine stored = EmptyLine();
   if (writer_.first() <= opened_.revision) {
     head.late = std::min(opened_.revision, writer_.last());
@@ -515,7 +533,7 @@ void Archiver::Report() {
       const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
       const LineCoverage reach = survey_.CoverageOf(*view, LinePath(), position_->timeline, last);
       progress_.first_revision = reach.first_revision;
-      progress_.needs_base_backup = !reach.has_base;
+      progress_.needs_base_backup = reach.base == nullptr || !survey_.HasCurrentUsers(*reach.base);
     }
   }
   hooks_.on_progress(progress_);

@@ -56,6 +56,7 @@ struct ArchiveOptions {
   std::function<Result<codec::SealKey>()> reload_key{};
   StorePool* pool = nullptr;  // borrowed; as in SurveyOptions
   bool sealed_only = false;   // restores refuse unencrypted data, so it is not advertised
+  std::string manifests{};    // see cluster_manifests.h
 };
 
 struct ArchiveProgress {
@@ -73,7 +74,7 @@ struct ArchiveProgress {
   std::uint64_t failures = 0;  // of the cluster or the store
   std::string timeline{};      // empty until a member has answered
   // These are absent until the store has been listed.
-  std::optional<bool> needs_base_backup{};  // the end of the archive has no base backup
+  std::optional<bool> needs_base_backup{};  // none fits the archive's end and the users
   std::optional<std::vector<RecoveryRange>> ranges{};
 };
 
@@ -125,6 +126,10 @@ class Archiver {
   Result<std::optional<snapshot::Entry>> Locate(const ClusterState& state);
   Status FindPosition(const ClusterState& state, const snapshot::Timelines& timelines,
                       const std::optional<snapshot::Entry>& newest);
+  // Stores a fork marker in this line, and returns its revision; nullopt: no fork was found.
+  Result<std::optional<std::int64_t>> MarkFork(const ClusterState& state,
+                                               const snapshot::Timelines& timelines,
+                                               std::uint32_t line);
   void MoveTo(ArchivePosition position);
   void BeginLine();
 

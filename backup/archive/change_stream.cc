@@ -37,4 +37,11 @@ Result<std::optional<etcdserverpb::WatchResponse>> ChangeStream::Next(
   return std::optional(std::move(response));
 }
 
+std::string RecordOf(const mvccpb::Event& event) {
+  if (event.type() == mvccpb::Event::PUT) return event.kv().SerializeAsString();
+  mvccpb::KeyValue deletion;  // in the form that etcd's backend stores
+  deletion.set_key(event.kv().key());
+  return deletion.SerializeAsString();
+}
+
 }  // namespace quorate::backup::archive

@@ -35,4 +35,7 @@ class ChangeStream {
   std::unique_ptr<etcdclient::Stream> stream_;
 };
 
+// The change as a segment stores it.
+std::string RecordOf(const mvccpb::Event& event);
+
 }  // namespace quorate::backup::archive

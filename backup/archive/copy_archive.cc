@@ -73,6 +73,9 @@ Status CopyLine(objectstore::ObjectStore& from, const ArchiveLine& line,
       TRY(PutMarker(to, KeyOfKeyChange(path, revision)));
     }
   }
+  for (const ForkMarker& fork : line.forks) {
+    if (!std::ranges::binary_search(copy.forks, fork)) TRY(PutMarker(to, KeyOfFork(path, fork)));
+  }
   const SegmentSet there(copy.segments);
   for (const StoredSegment& segment : line.segments) {
     const StoredSegment* const known = there.Find(segment);
@@ -104,7 +107,7 @@ Result<CopiedArchive> CopyArchive(objectstore::ObjectStore& from, const std::str
   const std::vector<ArchiveLine> copies = MergeLines(std::move(there.lines));
   const ArchiveLine none;
   for (const ArchiveLine& line : MergeLines(std::move(here.lines))) {
-    TRY(snapshot::CopyTimelines(from, line.folder, to));
+    TRY(snapshot::CopyRecords(from, line.folder, to));
     const auto copy = std::ranges::find(copies, line.path(), &ArchiveLine::path);
     TRY(CopyLine(from, line, to, copy == copies.end() ? none : *copy, unwanted, limiter, copied));
   }

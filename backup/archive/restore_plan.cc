@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/archive/segment_keys.h"
 #include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
@@ -18,71 +19,67 @@ std::string DescribeTarget(const RestoreTarget& target) {
   return snapshot::ToText(target.time.value_or(snapshot::ArchiveTime{}));
 }
 
-SegmentChain ChainOf(const snapshot::Entry& entry, const ArchiveLine* line) {
-  const snapshot::ArchiveTime created = snapshot::CreatedAt(entry);
-  if (line != nullptr) return ChainFrom(*line, entry.manifest.revision, created);
-  return {{}, entry.manifest.revision, created};
-}
-
 // A line starts with the revision that the cluster already had, and does not know when that was
 // made. So if the line continues a backup of the revision before, the times between that backup and
 // the line's first segment cannot be restored.
-std::optional<UntimedSpan> SpanBeforeLine(const snapshot::Entry& base, const ArchiveLine* line) {
+std::optional<UntimedSpan> SpanBeforeLine(const Origin& base) {
+  const ArchiveLine* const line = base.line;
   if (line == nullptr || line->segments.empty()) return std::nullopt;
   const StoredSegment& first = line->segments.front();
-  const snapshot::ArchiveTime created = snapshot::CreatedAt(base);
-  if (first.first != base.manifest.revision + 1 || first.from <= created) return std::nullopt;
+  const snapshot::ArchiveTime created = base.at;
+  if (first.first != base.revision + 1 || first.from <= created) return std::nullopt;
   // If the line is older than this segment, the archiver was running and saw no change.
   const auto since = line->heartbeat ? line->heartbeat->since : std::nullopt;
   if (since && *since < first.from) return std::nullopt;
   return UntimedSpan{first.first, created, first.until};
 }
 
-// History: the backups of one cluster ID and timeline, and the line that continues them. Within a
+// History: the origins of one cluster ID and timeline, and the line that continues them. Within a
 // history, a revision is unambiguous.
 struct History {
   std::string folder;
   std::string cluster_id;
   std::string timeline;
-  const ArchiveLine* line = nullptr;      // null: there is no archive
-  const snapshot::Entry* base = nullptr;  // the newest backup at or before the point; null: none
-  SegmentChain chain{};                   // from the base
+  const ArchiveLine* line = nullptr;  // null: there is no archive
+  const Origin* base = nullptr;       // the newest one at or before the point; null: none
+  SegmentChain chain{};               // from the base
   bool reaches = false;
 };
 
-// Whether `entry` is a better base backup for the target than `base`.
-bool IsBetterBase(const snapshot::Entry& entry, const snapshot::Entry* base,
-                  const RestoreTarget& target) {
-  const std::int64_t revision = entry.manifest.revision;
+// Whether `origin` is a better base for the target than `base`, which FindOrigins lists earlier.
+bool IsBetterBase(const Origin& origin, const Origin* base, const RestoreTarget& target) {
   if (target.revision == 0) {
-    return snapshot::CreatedAt(entry) <= target.time &&
-           (base == nullptr || snapshot::CreatedAt(*base) <= snapshot::CreatedAt(entry));
+    return origin.at <= target.time && (base == nullptr || base->forked() || base->at <= origin.at);
   }
-  return revision <= target.revision && (base == nullptr || base->manifest.revision <= revision);
+  return origin.revision <= target.revision &&
+         (base == nullptr || base->revision <= origin.revision);
 }
 
-std::vector<History> HistoriesOf(const StoreContents& contents, const RestoreTarget& target) {
+bool IsOnHistory(const Origin& origin, const History& history) {
+  return history.folder == origin.folder && history.cluster_id == origin.cluster_id &&
+         history.timeline == origin.timeline && history.line == origin.line;
+}
+
+std::vector<History> HistoriesOf(const std::vector<Origin>& origins, const RestoreTarget& target,
+                                 Usable usable) {
   std::vector<History> histories;
-  for (const snapshot::Entry& entry : contents.entries) {
-    if (!entry.problem.empty()) continue;
-    if (!target.timeline.empty() && entry.timeline != target.timeline) continue;
-    const std::string folder = snapshot::FolderAbove(entry.location);
-    const ArchiveLine* const line = LineOf(contents.lines, entry);
-    auto history = std::ranges::find_if(histories, [&](const History& known) {
-      return known.folder == folder && known.cluster_id == entry.manifest.cluster_id &&
-             known.timeline == entry.timeline && known.line == line;
-    });
+  for (const Origin& origin : origins) {
+    if (!target.timeline.empty() && origin.timeline != target.timeline) continue;
+    auto history = std::ranges::find_if(
+        histories, [&](const History& known) { return IsOnHistory(origin, known); });
     if (history == histories.end()) {
-      histories.push_back({folder, entry.manifest.cluster_id, entry.timeline, line});
+      histories.push_back({origin.folder, origin.cluster_id, origin.timeline, origin.line});
       history = std::prev(histories.end());
     }
-    if (IsBetterBase(entry, history->base, target)) history->base = &entry;
+    if (IsBetterBase(origin, history->base, target)) history->base = &origin;
   }
   for (History& history : histories) {
     if (history.base == nullptr) continue;
-    history.chain = ChainOf(*history.base, history.line);
-    history.reaches = target.revision != 0 ? history.chain.last >= target.revision
-                                           : history.chain.until >= target.time;
+    history.chain = history.base->Chain(usable);
+    history.reaches =
+        target.revision != 0
+            ? std::max(history.chain.last, history.base->last_in_snapshot()) >= target.revision
+            : history.chain.until >= target.time;
   }
   return histories;
 }
@@ -113,8 +110,7 @@ bool MayBeLive(const snapshot::Timelines& timelines, const std::string& folder,
 // on the history that started last. If neither reaches a revision, the closer one gives the better
 // error message.
 bool IsBetterHistory(const History& history, const History& other, const RestoreTarget& target) {
-  if (target.revision == 0)
-    return snapshot::CreatedAt(*other.base) <= snapshot::CreatedAt(*history.base);
+  if (target.revision == 0) return other.base->at <= history.base->at;
   return std::pair(other.reaches, other.chain.last) <=
          std::pair(history.reaches, history.chain.last);
 }
@@ -126,17 +122,14 @@ Status CheckUnambiguous(const StoreContents& contents, const std::vector<History
   std::set<const ArchiveLine*> listed;
   for (const History& history : histories) {
     if (!history.reaches) continue;
-    candidates.insert("timeline " + history.timeline + " (from backup " + history.base->location +
-                      ")");
+    candidates.insert("timeline " + history.timeline + " (from backup " +
+                      history.base->backup->location + ")");
     listed.insert(history.line);
   }
-  const auto has_it = [&](const StoredSegment& segment) {
-    return segment.first <= target.revision && target.revision <= segment.last;
-  };
   for (const ArchiveLine& line : contents.lines) {
     if (line.folder != chosen.folder || listed.contains(&line)) continue;
     if (!target.timeline.empty() && line.timeline != target.timeline) continue;
-    if (std::ranges::none_of(line.segments, has_it)) continue;
+    if (!line.Contains(target.revision)) continue;
     candidates.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
   }
   if (candidates.size() == 1) return {};
@@ -156,37 +149,38 @@ Error NoBase(const StoreContents& contents, const std::vector<History>& historie
     }
   }
   return failure::NotFound("no complete backup" + where + " is as old as " +
-                           DescribeTarget(target) +
-                           "; \"backup moments\" lists the restorable ranges");
+                           DescribeTarget(target));
 }
 
 Error NotReached(const History& history, const RestoreTarget& target) {
   if (history.line == nullptr) {
     return failure::NotFound(
-        "this store has no archive that continues backup " + history.base->location +
+        "this store has no archive that continues backup " + history.base->backup->location +
         " (revision " + std::to_string(history.chain.last) + "), so " + DescribeTarget(target) +
         " cannot be restored from it; if the archive is in another store, use a backup in "
         "that store");
   }
   return failure::NotFound("the archive does not reach " + DescribeTarget(target) +
-                           ": after backup " + history.base->location +
+                           ": after backup " + history.base->backup->location +
                            " it is complete up to revision " + std::to_string(history.chain.last) +
                            " at " + snapshot::ToText(history.chain.until) +
                            "; choose that point or an earlier one");
 }
 
 Status CheckTimeIsKnown(const History& history, snapshot::ArchiveTime time) {
-  const std::optional<UntimedSpan> span = SpanBeforeLine(*history.base, history.line);
+  const std::optional<UntimedSpan> span = SpanBeforeLine(*history.base);
   if (!span || time <= span->from || time >= span->until) return {};
-  return failure::NotFound("the archive has no exact times from " + snapshot::ToText(span->from) +
-                           " to " + snapshot::ToText(span->until) +
-                           ", because the archiver started after backup " + history.base->location +
-                           "; restore to one of these two times, or to revision " +
-                           std::to_string(span->revision - 1) + " or a later one");
+  return failure::NotFound(
+      "the archive has no exact times from " + snapshot::ToText(span->from) + " to " +
+      snapshot::ToText(span->until) + ", because the archiver started after backup " +
+      history.base->backup->location + "; restore to one of these two times, or to revision " +
+      std::to_string(span->revision - 1) + " or a later one");
 }
 
 RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
-  RestorePlan plan{*history.base, history.chain};
+  const Origin& base = *history.base;
+  RestorePlan plan{*base.backup, history.chain, base.inherited,
+                   base.folder,  base.timeline, base.at};
   std::vector<StoredSegment>& segments = plan.chain.segments;
   if (segments.empty()) return plan;
   // Only the backup covers this time. The archive may have higher revisions from a lost history.
@@ -195,7 +189,7 @@ RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
   // needs its predecessors. The segment with the backup's own revision is kept, because the restore
   // compares the two to check that they share one history.
   const auto is_later = [&](const StoredSegment& segment) {
-    if (segment.first <= plan.backup.manifest.revision) return false;
+    if (segment.first <= base.revision) return false;
     return target.revision != 0 ? segment.first > target.revision : segment.from > target.time;
   };
   while (!segments.empty() && is_later(segments.back())) segments.pop_back();
@@ -212,143 +206,128 @@ void AddUntimed(const ArchiveLine& line, RecoveryRange& range) {
   }
 }
 
-// Whether a backup that cannot be read now could be the base instead, judging by its name.
-bool CouldBeBase(const snapshot::Entry& entry, const Result<RestorePlan>& plan,
+// Whether an incomplete or unreadable backup could be the base instead, judging by its name.
+bool CouldBeBase(const snapshot::Entry& entry, const Result<History>& chosen,
                  const RestoreTarget& target) {
-  snapshot::Entry named{entry.location};
-  named.manifest.revision = snapshot::RevisionInName(entry.location);
   const auto created = snapshot::TimeInName(entry.location);
   if (!created) return true;
-  named.manifest.created = snapshot::ToText(*created);
-  return IsBetterBase(named, plan.ok() ? &plan->backup : nullptr, target);
+  const Origin named{.revision = snapshot::RevisionInName(entry.location), .at = *created};
+  return IsBetterBase(named, chosen.ok() ? chosen->base : nullptr, target);
 }
 
-Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& named,
-                                   const RestoreTarget& target) {
-  const std::string folder = snapshot::FolderAbove(named.location);
-  StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
-  contents.entries = {named};
-  AssignTimelines(contents.entries, contents.timelines);
-  const snapshot::Entry& entry = contents.entries.front();
-  const std::string is = "backup " + entry.location + " is on timeline " + entry.timeline;
-  if (!target.timeline.empty() && target.timeline != entry.timeline) {
-    return failure::Mismatch(is + ", not on " + target.timeline);
-  }
-  if (target.revision == 0 && target.time >= snapshot::CreatedAt(entry) &&
-      !MayBeLive(contents.timelines, folder, entry.timeline, *target.time)) {
-    return failure::Mismatch(is + ", but at " + DescribeTarget(target) +
-                             " the cluster was on timeline " +
-                             snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
-                             "; specify a backup of that timeline, or the folder " + folder);
-  }
-  // The specified backup determines the history.
-  std::vector<ArchiveLine> own;
-  if (const ArchiveLine* const line = LineOf(contents.lines, entry)) own.push_back(*line);
-  contents.lines = std::move(own);
-  return ChooseRestorePlan(contents, target);
-}
-
-// If no backup of the history has a usable key, returns `first`, whose restore names that key.
-RestorePlan AvoidMissingKeys(StoreContents contents, const RestorePlan& first,
-                             const RestoreTarget& target, const KeyCheck& is_usable) {
-  const auto history_of = [&](const snapshot::Entry& entry) {
-    return std::tuple(snapshot::FolderAbove(entry.location), entry.manifest.cluster_id,
-                      entry.timeline, LineOf(contents.lines, entry));
+// A cluster that is re-created on its volumes records its timelines again in a new folder, so a
+// fork may be in several. The folder in which the target was written has its exact time.
+void DropRepeatedForks(std::vector<History>& histories) {
+  const auto rank = [](const History& history) {
+    return std::tuple(!history.reaches, history.base->forked(), history.chain.until,
+                      history.folder);
   };
-  RestorePlan plan = first;
-  while (!is_usable(KeyRefOf(plan.backup))) {
-    std::erase_if(contents.entries, [&](const snapshot::Entry& entry) {
-      return entry.problem.empty() && KeyRefOf(entry) == KeyRefOf(plan.backup) &&
-             history_of(entry) == history_of(first.backup);
-    });
-    Result<RestorePlan> older = ChooseRestorePlan(contents, target);
-    if (!older.ok() || history_of(older->backup) != history_of(first.backup)) return first;
-    plan = std::move(older).value();
+  const std::vector<History> all = histories;
+  std::erase_if(histories, [&](const History& history) {
+    return history.base != nullptr && history.base->forked() &&
+           std::ranges::any_of(all, [&](const History& other) {
+             return other.reaches && other.timeline == history.timeline &&
+                    other.folder != history.folder && rank(other) < rank(history);
+           });
+  });
+}
+
+// With `named`, the user's backup determines the history, so nothing is ambiguous.
+Result<History> ChooseHistory(const StoreContents& contents, const std::vector<Origin>& origins,
+                              const RestoreTarget& target, bool named) {
+  std::vector<History> histories = HistoriesOf(origins, target, Usable::kAll);
+  if (!named) TRY(CheckOneName(histories));
+  DropRepeatedForks(histories);
+  const History* chosen = nullptr;
+  std::set<std::string> reached_in;  // folders
+  for (const History& history : histories) {
+    if (history.base == nullptr) continue;
+    if (target.time &&
+        !MayBeLive(contents.timelines, history.folder, history.timeline, *target.time))
+      continue;
+    if (history.reaches) reached_in.insert(history.folder);
+    if (chosen == nullptr || IsBetterHistory(history, *chosen, target)) chosen = &history;
+  }
+  if (chosen == nullptr) return NoBase(contents, histories, target);
+  if (!named && reached_in.size() > 1)
+    return Several(reached_in, " with " + DescribeTarget(target));
+  if (!chosen->reaches) return NotReached(*chosen, target);
+  if (!named && target.revision != 0) TRY(CheckUnambiguous(contents, histories, *chosen, target));
+  if (target.time) TRY(CheckTimeIsKnown(*chosen, *target.time));
+  return *chosen;
+}
+
+std::optional<Error> ObstacleIn(const std::vector<StoredSegment>& segments) {
+  for (const StoredSegment& segment : segments) {
+    if (segment.damaged) return failure::Damaged("segment " + segment.key() + " is damaged");
+    if (segment.key_missing)
+      return Annotate(UnusableKey(*segment.encryption_key), "segment " + segment.key());
+  }
+  return std::nullopt;
+}
+
+std::optional<Error> ObstacleOf(const RestorePlan& plan) {
+  if (!plan.backup.problem.empty()) return snapshot::ErrorOf(plan.backup);
+  for (const InheritedChanges& changes : plan.inherited) {
+    if (auto obstacle = ObstacleIn(changes.segments)) return obstacle;
+  }
+  return ObstacleIn(plan.chain.segments);
+}
+
+// The history is chosen as if everything were usable, so that damage or a missing key never leads
+// to the data of another one.
+Result<RestorePlan> ChoosePlan(const StoreContents& contents, const RestoreTarget& target,
+                               bool named) {
+  const std::vector<Origin> all = FindOrigins(contents, Usable::kAll);
+  const Result<History> chosen = ChooseHistory(contents, all, target, named);
+  std::string damage;
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (entry.is_complete() || contents.foreign.contains(snapshot::FolderAbove(entry.location)) ||
+        !CouldBeBase(entry, chosen, target))
+      continue;
+    if (entry.unreadable()) return snapshot::ErrorOf(entry);
+    damage = "; backup " + entry.location + " is damaged: " + entry.problem;
+  }
+  if (!chosen.ok())
+    return Error{chosen.error().code, chosen.error().message + damage, chosen.error().reason};
+  RestorePlan plan = PlanOf(*chosen, target);
+  plan.obstacle = ObstacleOf(plan);
+  if (!plan.obstacle) return plan;
+  const std::vector<Origin> intact = FindOrigins(contents);
+  for (const History& history : HistoriesOf(intact, target, Usable::kIntact)) {
+    if (!history.reaches || !IsOnHistory(*chosen->base, history)) continue;
+    if (!target.time || CheckTimeIsKnown(history, *target.time).ok())
+      return PlanOf(history, target);
   }
   return plan;
 }
 
-// No plan uses a damaged backup, which may be why none reaches the target.
-Error WithDamagedBase(const Error& refusal, const objectstore::ObjectStore& store,
-                      const StoreContents& contents, const RestoreTarget& target) {
-  if (refusal.code != Code::kNotFound) return refusal;
-  for (const snapshot::Entry& entry : contents.entries) {
-    if (entry.problem.empty() || !CouldBeBase(entry, refusal, target)) continue;
-    const Error damage = snapshot::DamagedBackup(store, entry, entry.problem);
-    return {refusal.code, refusal.message + "; " + damage.message};
-  }
-  return refusal;
-}
-
-Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
-                                 const RestoreTarget& target, const KeyCheck& is_usable) {
-  StoreContents contents = TRY(ReadContents(store, folder));
-  Result<RestorePlan> plan = ChooseRestorePlan(contents, target);
-  for (const snapshot::Entry& entry : contents.entries) {
-    if (entry.unreadable() && CouldBeBase(entry, plan, target)) return snapshot::ErrorOf(entry);
-  }
-  if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
-  if (!plan.ok()) return WithDamagedBase(plan.error(), store, contents, target);
-  if (!is_usable) return plan;
-  return AvoidMissingKeys(std::move(contents), *plan, target, is_usable);
-}
-
 }  // namespace
-
-SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at) {
-  SegmentChain chain{{}, revision - 1, at};
-  const StoredSegment* best = nullptr;
-  const auto take_best = [&] {
-    if (best == nullptr || best->last <= chain.last) return false;
-    if (best->key_missing && best->last > revision) return false;
-    const bool follows_missing_key = !chain.segments.empty() && chain.segments.back().key_missing;
-    if (follows_missing_key && !line.CanVerifyAfter(revision)) return false;
-    chain.segments.push_back(*best);
-    chain.last = best->last;
-    chain.until = std::max(chain.until, best->until);
-    return true;
-  };
-  for (const StoredSegment& segment : line.segments) {
-    // No later segment can close the gap, because they are sorted by their first revision.
-    if (segment.first > chain.last + 1 && !take_best()) {
-      // The archive may start immediately after the revision.
-      if (!chain.segments.empty() || segment.first > revision + 1) break;
-      chain.last = revision;
-    }
-    if (segment.first > chain.last + 1) break;
-    if (best == nullptr || segment.last > best->last) best = &segment;
-  }
-  take_best();
-  chain.last = std::max(chain.last, revision);
-  if (line.heartbeat && line.heartbeat->revision == chain.last) {
-    chain.until = std::max(chain.until, line.heartbeat->at);
-    chain.auth_revision = line.heartbeat->auth_revision;
-  }
-  return chain;
-}
 
 std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
   std::vector<RecoveryRange> ranges;
   std::map<const ArchiveLine*, std::size_t> newest;  // the last range of a line
-  for (const snapshot::Entry& entry : contents.entries) {
-    if (!entry.problem.empty()) continue;
-    const snapshot::Manifest& manifest = entry.manifest;
-    const ArchiveLine* const line = LineOf(contents.lines, entry);
+  for (const Origin& origin : FindOrigins(contents)) {
+    const ArchiveLine* const line = origin.line;
     if (const auto known = newest.find(line); known != newest.end()) {
       RecoveryRange& range = ranges[known->second];
-      if (range.first <= manifest.revision && manifest.revision <= range.last) {
+      if (range.first <= origin.revision && origin.revision <= range.last) {
         ++range.backups;
-        range.last_backup = entry.location;
+        range.last_backup = origin.backup->location;
         continue;
       }
     }
-    const SegmentChain chain = ChainOf(entry, line);
-    ranges.push_back({snapshot::FolderAbove(entry.location), manifest.cluster_id, entry.timeline,
-                      manifest.revision, chain.last, snapshot::CreatedAt(entry), chain.until, 1,
-                      entry.location});
-    if (line == nullptr) continue;
+    const SegmentChain chain = origin.Chain();
+    ranges.push_back({origin.folder, origin.cluster_id, origin.timeline, origin.revision,
+                      chain.last, origin.at, chain.until, origin.forked() ? 0U : 1U,
+                      origin.backup->location});
+    if (line == nullptr) {
+      ranges.back().last = std::max(chain.last, origin.last_in_snapshot());
+      continue;
+    }
+    ranges.back().line = line->line;
     newest[line] = ranges.size() - 1;
-    const std::optional<UntimedSpan> before = SpanBeforeLine(entry, line);
+    const std::optional<UntimedSpan> before = SpanBeforeLine(origin);
     if (before && before->revision <= chain.last) ranges.back().untimed.push_back(*before);
     AddUntimed(*line, ranges.back());
   }
@@ -357,57 +336,38 @@ std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
 }
 
 Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const RestoreTarget& target) {
-  const std::vector<History> histories = HistoriesOf(contents, target);
-  TRY(CheckOneName(histories));
-  const History* chosen = nullptr;
-  std::set<std::string> reached_in;  // folders
-  for (const History& history : histories) {
-    if (history.base == nullptr) continue;
-    if (target.revision == 0 &&
-        !MayBeLive(contents.timelines, history.folder, history.timeline, *target.time)) {
-      continue;
-    }
-    if (history.reaches) reached_in.insert(history.folder);
-    if (chosen == nullptr || IsBetterHistory(history, *chosen, target)) chosen = &history;
-  }
-  if (chosen == nullptr) return NoBase(contents, histories, target);
-  if (reached_in.size() > 1) return Several(reached_in, " with " + DescribeTarget(target));
-  if (!chosen->reaches) return NotReached(*chosen, target);
-  if (target.revision != 0) TRY(CheckUnambiguous(contents, histories, *chosen, target));
-  if (target.revision == 0) TRY(CheckTimeIsKnown(*chosen, *target.time));
-  return PlanOf(*chosen, target);
+  return ChoosePlan(contents, target, /*named=*/false);
 }
 
-Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
-                                const RestoreTarget& target, const KeyCheck& is_usable) {
-  std::optional<snapshot::Entry> named;
-  if (!location.empty()) {
-    auto found = snapshot::Find(store, location);
-    if (found.ok()) {
-      named = std::move(found).value();
-    } else if (found.error().code != Code::kNotFound) {
-      return std::move(found).error();
+Result<RestorePlan> ChoosePlanFromBackup(const StoreContents& contents, RestoreTarget target) {
+  const snapshot::Entry& entry = contents.entries.front();
+  const std::string folder = snapshot::FolderAbove(entry.location);
+  const std::vector<Origin> origins = FindOrigins(contents, Usable::kAll);
+  const auto descends = [&](const std::string& timeline) {
+    return std::ranges::find(origins, timeline, &Origin::timeline) != origins.end();
+  };
+  const std::string is = "backup " + entry.location + " is on timeline " + entry.timeline;
+  if (!target.timeline.empty() && !descends(target.timeline))
+    return failure::Mismatch(is + ", not on " + target.timeline);
+  if (target.time && *target.time >= snapshot::CreatedAt(entry) &&
+      (target.timeline.empty() || target.timeline == entry.timeline) &&
+      !MayBeLive(contents.timelines, folder, entry.timeline, *target.time)) {
+    const std::string live = snapshot::LiveTimeline(contents.timelines, folder, *target.time).id;
+    if (!target.timeline.empty() || !descends(live)) {
+      return failure::Mismatch(is + ", but at " + DescribeTarget(target) +
+                               " the cluster was on timeline " + live +
+                               "; specify a backup of that timeline, or the folder " + folder);
     }
+    target.timeline = live;
   }
-  if (named && named->plain) {
-    return failure::BadArguments(
-        store.AddressOf(location) +
-        " is a snapshot file, which has no archive: omit --time and --revision");
-  }
-  return named ? PlanFromBackup(store, *named, target)
-               : PlanInFolder(store, location, target, is_usable);
+  if (target.timeline.empty()) target.timeline = entry.timeline;
+  return ChoosePlan(contents, target, /*named=*/true);
 }
 
-std::optional<RecoveryRange> NewerThan(const RestorePoint& point,
-                                       const std::vector<RecoveryRange>& ranges) {
-  const auto newest = std::ranges::max_element(ranges, {}, [](const RecoveryRange& range) {
-    return std::tuple(range.until, range.from, range.last);
-  });
-  if (newest == ranges.end()) return std::nullopt;
-  const bool same_history =
-      newest->cluster_id == point.cluster_id && newest->timeline == point.timeline;
-  const bool newer = same_history ? newest->last > point.revision : newest->until > point.at;
-  return newer ? std::optional(*newest) : std::nullopt;
+std::string DescribePoint(std::int64_t revision, const std::string& timeline,
+                          snapshot::ArchiveTime time) {
+  return "revision " + std::to_string(revision) + " of timeline " + timeline + " (" +
+         snapshot::ToText(time) + ")";
 }
 
 }  // namespace quorate::backup::archive

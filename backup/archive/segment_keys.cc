@@ -4,6 +4,8 @@
 #include <memory>
 #include <span>
 
+#include "backup/contract/failure.h"
+
 namespace quorate::backup::archive {
 namespace {
 
@@ -13,10 +15,7 @@ Status ReadKeyInto(objectstore::ObjectStore& store, StoredSegment& segment) {
     segment.encryption_key = std::make_shared<const KeyRef>(std::move(key).value());
     return {};
   }
-  const Code code = key.error().code;
-  const bool transient =
-      code == Code::kUnavailable || code == Code::kDeadlineExceeded || code == Code::kCancelled;
-  return transient ? Status(key.error()) : Status();
+  return failure::IsTransient(key.error()) ? Status(key.error()) : Status();
 }
 
 // REQUIRES: the first and the last segment have been read.
@@ -71,10 +70,19 @@ std::set<KeyRef> KeysOf(const StoreContents& contents) {
   return keys;
 }
 
+Error UnusableKey(const KeyRef& key) {
+  if (key.id.empty()) return codec::NotEncrypted("it");
+  return failure::KeyMissing("it needs the missing key \"" + key.name + "\" with the id " + key.id);
+}
+
 void ExcludeKeys(const std::set<KeyRef>& missing, StoreContents& contents) {
-  std::erase_if(contents.entries, [&](const snapshot::Entry& entry) {
-    return entry.problem.empty() && missing.contains(KeyRefOf(entry));
-  });
+  for (snapshot::Entry& entry : contents.entries) {
+    if (!entry.problem.empty() || !missing.contains(KeyRefOf(entry))) continue;
+    const Error error = UnusableKey(KeyRefOf(entry));
+    entry.problem = error.message;
+    entry.problem_code = error.code;
+    entry.problem_reason = error.reason;
+  }
   for (ArchiveLine& line : contents.lines) {
     for (StoredSegment& segment : line.segments) {
       segment.key_missing =

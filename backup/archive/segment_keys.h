@@ -23,8 +23,11 @@ Status ReadSegmentKeys(objectstore::ObjectStore& store, std::vector<ArchiveLine>
 // The keys that the backups and segments need, as far as they are known.
 std::set<KeyRef> KeysOf(const StoreContents& contents);
 
-// Removes the backups that need one of these keys, and marks such segments as key_missing, so that
-// FindRecoveryRanges leaves out what cannot be restored. Pure.
+// Why data cannot be restored whose key fails a KeyCheck.
+Error UnusableKey(const KeyRef& key);
+
+// Gives the backups that need one of these keys a problem, and marks such segments as key_missing,
+// so that FindRecoveryRanges leaves out what cannot be restored. Pure.
 void ExcludeKeys(const std::set<KeyRef>& missing, StoreContents& contents);
 
 // All three steps at once. Returns the keys that were excluded.

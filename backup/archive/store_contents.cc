@@ -25,6 +25,7 @@ void SplitLine(ArchiveLine line, const snapshot::Timelines& timelines,
   const std::vector<StoredSegment> segments = std::exchange(line.segments, {});
   const std::optional<Heartbeat> heartbeat = std::exchange(line.heartbeat, {});
   std::vector<Heartbeat> marks = std::exchange(line.marks, {});
+  const std::vector<ForkMarker> forks = std::exchange(line.forks, {});
   std::vector<ArchiveLine> parts;
   const auto part_at = [&](snapshot::ArchiveTime time) -> ArchiveLine& {
     std::string timeline = snapshot::TimelineOf(timelines, line.folder, line.label, time);
@@ -46,6 +47,7 @@ void SplitLine(ArchiveLine line, const snapshot::Timelines& timelines,
     part.marks.push_back(mark);
     part.heartbeat = mark;
   }
+  for (const ForkMarker& fork : forks) part_at(fork.at).forks.push_back(fork);
   if (heartbeat) part_at(heartbeat->at).heartbeat = heartbeat;
   if (parts.empty()) part_at(snapshot::ArchiveTime{});
   std::ranges::move(parts, std::back_inserter(out));
@@ -69,7 +71,7 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
     backups.Add(object);
     lines.Add(object);
-    if (auto timeline = snapshot::ParseTimelineKey(object.key))
+    if (auto timeline = snapshot::ParseTimelineKey(object.key, object.size))
       contents.timelines.push_back(*timeline);
     cancelled = options.cancelled && options.cancelled();
     return !cancelled;
@@ -79,7 +81,25 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   if (options.with_backups) contents.entries = backups.Finish(store);
   AssignTimelines(contents.entries, contents.timelines);
   contents.lines = SplitByTimeline(TRY(lines.Finish(store)), contents.timelines);
+  for (snapshot::StoredTimeline& timeline : contents.timelines)
+    TRY(snapshot::ReadRecord(store, timeline));
+  contents.damaged = snapshot::FindDamaged(store, backups.markers());
+  snapshot::MarkDamaged(contents.damaged, contents.entries);
+  MarkDamagedSegments(contents);
   return contents;
+}
+
+void MarkDamagedSegments(StoreContents& contents) {
+  for (const std::string& key : contents.damaged) {
+    const auto named = ParseSegmentName(snapshot::NameIn(key));
+    if (!named) continue;
+    for (ArchiveLine& line : contents.lines) {
+      for (StoredSegment& segment :
+           std::ranges::equal_range(line.segments, named->first, {}, &StoredSegment::first)) {
+        if (segment.key() == key) segment.damaged = true;
+      }
+    }
+  }
 }
 
 void AssignTimelines(std::vector<snapshot::Entry>& entries, const snapshot::Timelines& timelines) {

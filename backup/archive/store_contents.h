@@ -20,6 +20,9 @@ struct StoreContents {
   std::vector<snapshot::Entry> entries{};  // oldest first
   std::vector<ArchiveLine> lines{};
   snapshot::Timelines timelines{};
+  std::set<std::string> damaged{};  // see snapshot::FindDamaged
+  // Folders of other clusters. They count only as far as a timeline was forked from them.
+  std::set<std::string> foreign{};
 };
 
 struct ContentsOptions {
@@ -30,6 +33,9 @@ struct ContentsOptions {
 // folder: "" for the whole store. Errors: the store's.
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
                                    const ContentsOptions& options = {});
+
+// Flags the segments in contents.damaged. Pure.
+void MarkDamagedSegments(StoreContents& contents);
 
 // Sets the timeline of each entry. Pure.
 void AssignTimelines(std::vector<snapshot::Entry>& entries, const snapshot::Timelines& timelines);

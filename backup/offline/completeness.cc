@@ -46,7 +46,7 @@ class HistoryAudit {
   }
 
   Completeness Finish(std::int64_t compacted, bool is_from_scan) const {
-    Completeness result;
+    Completeness result{.last_revision = revision_};
     // An empty store is at revision 1, which has no row.
     if (is_from_scan) result.defect = FindDefectAbove(std::max<std::int64_t>(compacted, 1));
     if (!expected_.key_count || !key_count_ || compacted > expected_.revision) return result;

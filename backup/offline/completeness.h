@@ -35,6 +35,7 @@ struct Completeness {
   // False without an expected count, after a compaction beyond its revision, and with more keys
   // than LiveKeys holds.
   bool key_count_compared = false;
+  std::int64_t last_revision = 0;  // of the last row; 0: the rows were not read
 };
 
 Result<Completeness> CheckCompleteness(io::Disk& disk, std::string_view path,

@@ -5,6 +5,8 @@
 #include <string>
 #include <unordered_map>
 
+#include "backup/offline/history_rows.h"
+#include "backup/offline/newest_changes.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/crc32c.h"
 #include "foundation/base/etcd_errors.h"
@@ -142,6 +144,40 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
     result.hash = Crc32c(result.hash, AsBytes(cursor.value()));
   }
   return result;
+}
+
+Result<std::uint32_t> HashKvWithHistory(io::Disk& disk, std::string_view path,
+                                        LaterHistory& later) {
+  const auto reader = TRY(server::bolt::Reader::Open(disk, path));
+  const std::int64_t latest = TRY(LastRowUpTo(*reader, later.last_of_snapshot()));
+  const Compaction compaction = TRY(CompactionOf(*reader));
+  const Survey survey = TRY(TakeSurvey(*reader, *reader->Find("key"), latest,
+                                       FirstToKnow(compaction, compaction.revision)));
+  NewestChanges newest;
+  if (compaction.revision >= 0) newest = TRY(NewestChanges::Read(later, latest));
+  // If no key is left at all, etcd also hashes the rows that a compaction should have removed.
+  bool any_kept = newest.LeavesAnyKey();
+  std::uint32_t of_all = Crc32c(0, AsBytes("key"));
+  std::uint32_t of_kept = of_all;
+  const auto add = [&](const LaterRow& row) {
+    const server::mvcc::RowName name({Revision{row.revision}, row.sub}, row.deleted);
+    const bool kept = row.revision <= latest &&
+                      IsKept(survey, name.text(), row.record, row.deleted) && !newest.Outdates(row);
+    any_kept = any_kept || kept;
+    if (row.revision == compaction.revision && row.deleted) return;
+    of_all = Crc32c(Crc32c(of_all, AsBytes(name.text())), AsBytes(row.record));
+    if (!kept && row.revision <= compaction.revision) return;
+    of_kept = Crc32c(Crc32c(of_kept, AsBytes(name.text())), AsBytes(row.record));
+  };
+  TRY(ForEachChange(*reader, [&](const LaterRow& row) -> Result<bool> {
+    if (row.revision <= latest) add(row);
+    return row.revision <= latest;
+  }));
+  TRY(later.Replay(latest, [&](const LaterRow& row) -> Status {
+    if (row.revision > latest) add(row);
+    return {};
+  }));
+  return any_kept ? of_kept : of_all;
 }
 
 Result<std::uint32_t> ContentHashOfFile(io::Disk& disk, std::string_view path) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "backup/offline/later_history.h"
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
 #include "foundation/io/disk.h"
@@ -32,6 +33,10 @@ struct FileHash {
 // to be compared, if that is further than the file.
 Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at,
                               std::int64_t compacted_at = -1);
+
+// The HashKV at later.last() of the file with all of `later` appended, without writing that.
+// REQUIRES: `later` has no bump.
+Result<std::uint32_t> HashKvWithHistory(io::Disk& disk, std::string_view path, LaterHistory& later);
 
 // Hash of the keys that exist in the file at its last revision, with their records. The history
 // before does not count. base/restored_hash.h says what HashKV of a restored member follows from

@@ -20,4 +20,13 @@ Status ForEachChange(server::bolt::Reader& reader,
   return {};
 }
 
+Result<std::int64_t> LastRowUpTo(server::bolt::Reader& reader, std::int64_t last) {
+  std::int64_t revision = 0;
+  TRY(ForEachChange(reader, [&](const LaterRow& row) -> Result<bool> {
+    if (row.revision <= last) revision = row.revision;
+    return row.revision <= last;
+  }));
+  return revision;
+}
+
 }  // namespace quorate::backup::offline

@@ -21,4 +21,7 @@ namespace quorate::backup::offline {
 Status ForEachChange(server::bolt::Reader& reader,
                      const std::function<Result<bool>(const LaterRow&)>& visit);
 
+// The revision of the last row up to `last`; 0: there is none.
+Result<std::int64_t> LastRowUpTo(server::bolt::Reader& reader, std::int64_t last);
+
 }  // namespace quorate::backup::offline

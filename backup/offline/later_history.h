@@ -20,14 +20,19 @@ struct LaterRow {
   std::int64_t sub = 0;  // the position within the revision, from 0
   bool deleted = false;
   std::string_view record;  // a serialized KeyValue; for a deletion it has only the key
+
+  // An earlier restore has raised the revision to this one, and marked the history as compacted.
+  bool is_bump() const { return record.empty(); }
 };
 
 class LaterHistory {
  public:
   virtual ~LaterHistory() = default;
 
-  // The revision to restore. Later rows of the snapshot are left out.
+  // The revision to restore.
   virtual std::int64_t last() const = 0;
+  // Later rows of the snapshot are left out. It is below last() if the history forks in between.
+  virtual std::int64_t last_of_snapshot() const = 0;
   // Visits every row after `revision` up to last(), in order. The rows of `revision` itself come
   // first if they are available, so that the caller can compare them.
   virtual Status Replay(std::int64_t revision,

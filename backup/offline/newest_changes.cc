@@ -1,21 +1,36 @@
 #include "backup/offline/newest_changes.h"
 
+#include <algorithm>
+
 #include "backup/offline/hash_kv.h"
+#include "server/mvcc/record.h"
 
 namespace quorate::backup::offline {
 
-Result<NewestChanges> NewestChanges::Read(LaterHistory& later) {
+Result<NewestChanges> NewestChanges::Read(LaterHistory& later, std::int64_t after) {
   NewestChanges newest;
-  TRY(later.Replay(0, [&](const LaterRow& row) -> Status {
-    newest.revisions_[std::string(KeyOfRecord(row.record))] = row.revision;
+  newest.after_ = after;
+  TRY(later.Replay(after, [&](const LaterRow& row) -> Status {
+    if (row.revision <= after) return {};
+    const auto [at, is_first] = newest.changes_.try_emplace(std::string(KeyOfRecord(row.record)));
+    if (server::mvcc::Record record; is_first && server::mvcc::Decode(row.record, &record)) {
+      at->second.is_new = record.create_revision.value == row.revision;
+    }
+    at->second.revision = row.deleted ? 0 : row.revision;
+    if (row.deleted && at->second.is_new) newest.changes_.erase(at);
     return {};
   }));
   return newest;
 }
 
-bool NewestChanges::Outdates(std::string_view record, std::int64_t revision) const {
-  const auto found = revisions_.find(std::string(KeyOfRecord(record)));
-  return found != revisions_.end() && found->second > revision;
+bool NewestChanges::Outdates(const LaterRow& row) const {
+  const auto found = changes_.find(std::string(KeyOfRecord(row.record)));
+  if (found == changes_.end()) return row.revision > after_;
+  return row.deleted || found->second.revision != row.revision;
+}
+
+bool NewestChanges::LeavesAnyKey() const {
+  return std::ranges::any_of(changes_, [](const auto& key) { return key.second.revision != 0; });
 }
 
 }  // namespace quorate::backup::offline

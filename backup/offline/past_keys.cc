@@ -44,7 +44,7 @@ PastValue ValueOf(std::string_view key, std::string_view record) {
 Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHistory* later,
                               const VisitRow& visit) {
   const auto reader = TRY(server::bolt::Reader::Open(disk, path));
-  const std::int64_t last = later == nullptr ? kNoRevision : later->last();
+  const std::int64_t last = later == nullptr ? kNoRevision : later->last_of_snapshot();
   const std::int64_t compacted = TRY(CompactRevisionOf(*reader));
   if (compacted > last) {
     return Error{Code::kOutOfRange,
@@ -74,7 +74,7 @@ Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHist
   }));
   TRY(continuity.Check(compacted, *later));
   // An empty store is at revision 1, which has no row.
-  if (std::max<std::int64_t>(reached, 1) >= last) return reached;
+  if (std::max<std::int64_t>(reached, 1) >= later->last()) return reached;
   return Error{Code::kDataLoss, "the archive ends at revision " + std::to_string(reached)};
 }
 

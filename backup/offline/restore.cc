@@ -102,8 +102,13 @@ Status BuildMember(io::ChecksummedDisk& disk, std::string_view path, const Resto
   Restored& restored = plan.restored;
   TRY(io::RemoveTree(disk, building));
   TRY(disk.MakeDirectories(building + "/snap"));
-  const DatabaseChanges changes{restored.members,      plan.conf_state, plan.last, kTerm,
-                                options.bump_revision, options.later};
+  const DatabaseChanges changes{restored.members,
+                                plan.conf_state,
+                                plan.last,
+                                kTerm,
+                                options.bump_revision,
+                                options.later,
+                                options.bumped_revision_min};
   const Revisions revisions =
       TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes, options.may_move_file));
   restored.revision = revisions.latest;

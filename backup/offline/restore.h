@@ -48,6 +48,7 @@ struct RestoreOptions {
   // Restores what is left of an incomplete snapshot. Needs mark_compacted, so that no watch and no
   // later backup meets the gaps.
   bool allow_incomplete = false;
+  std::int64_t bumped_revision_min = 0;  // a bump raises the revision at least to this one
 };
 
 struct Restored {

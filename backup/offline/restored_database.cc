@@ -8,6 +8,7 @@
 
 #include "backup/offline/continuity_check.h"
 #include "backup/offline/hash_kv.h"
+#include "backup/offline/history_rows.h"
 #include "backup/offline/newest_changes.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/fields.h"
@@ -127,8 +128,8 @@ class Rewrite {
     rows.insert_or_assign("consistent_index", BigEndian(changes_.index.value));
     rows.insert_or_assign("term", BigEndian(changes_.term.value));
     rows.insert_or_assign("confState", server::snapshot::ToJson(changes_.conf_state));
-    if (revisions_.bumped != 0) {
-      const server::mvcc::RowName row({Revision{revisions_.bumped}, 0}, false);
+    if (compact_revision_ != 0) {
+      const server::mvcc::RowName row({Revision{compact_revision_}, 0}, false);
       rows.insert_or_assign("scheduledCompactRev", std::string(row.text()));
     }
     for (const auto& [key, value] : rows) TRY(out_.Put(key, value));
@@ -146,7 +147,7 @@ class Rewrite {
 
   Status WriteHistory() {
     const std::int64_t last = changes_.later == nullptr ? std::numeric_limits<std::int64_t>::max()
-                                                        : changes_.later->last();
+                                                        : changes_.later->last_of_snapshot();
     const std::int64_t compacted = TRY(CompactRevisionOf(source_));
     if (compacted > last) {
       return Error{Code::kOutOfRange,
@@ -156,7 +157,8 @@ class Rewrite {
     }
     // With a compaction up to the new revision, outdated changes are not worth their room.
     if (changes_.later != nullptr && changes_.bump_revision != 0) {
-      newest_changes_ = TRY(NewestChanges::Read(*changes_.later));
+      const std::int64_t after = TRY(LastRowUpTo(source_, last));
+      newest_changes_ = TRY(NewestChanges::Read(*changes_.later, after));
     }
     ContinuityCheck continuity;
     const auto copy = [&](std::string_view key, std::string_view value) -> Status {
@@ -167,7 +169,8 @@ class Rewrite {
         NoteLease(value);
       }
       revisions_.latest = row.id.main.value;
-      if (newest_changes_.Outdates(value, row.id.main.value)) return {};
+      if (newest_changes_.Outdates({row.id.main.value, row.id.sub, row.tombstone, value}))
+        return {};
       return out_.Put(key, value);
     };
     TRY(ForEach("key", copy));
@@ -201,8 +204,9 @@ class Rewrite {
         return {};
       }
       revisions_.latest = row.revision;
+      if (row.is_bump()) compact_revision_ = row.revision;
       NoteLease(row.record);
-      if (newest_changes_.Outdates(row.record, row.revision)) return {};
+      if (newest_changes_.Outdates(row)) return {};
       return out_.Put(server::mvcc::RowName({Revision{row.revision}, row.sub}, row.deleted).text(),
                       row.record);
     }));
@@ -220,7 +224,10 @@ class Rewrite {
     if (changes_.bump_revision >= room) {
       return Error{Code::kInvalidArgument, "--bump-revision is too large"};
     }
-    revisions_.bumped = revisions_.latest + static_cast<std::int64_t>(changes_.bump_revision);
+    revisions_.bumped =
+        std::max(revisions_.latest + static_cast<std::int64_t>(changes_.bump_revision),
+                 changes_.bumped_revision_min);
+    compact_revision_ = revisions_.bumped;
     return out_.Put(server::mvcc::RowName({Revision{revisions_.bumped}, 0}, false).text(), "");
   }
 
@@ -251,6 +258,7 @@ class Rewrite {
   const History history_;
   server::bolt::Writer& out_;
   Revisions revisions_;
+  std::int64_t compact_revision_ = 0;                             // 0: the snapshot's
   NewestChanges newest_changes_;                                  // empty: every change is kept
   std::map<std::string, std::int64_t, std::less<>> leased_keys_;  // only with a later history
 };

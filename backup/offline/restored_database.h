@@ -19,6 +19,7 @@ struct DatabaseChanges {
   Term term;
   std::uint64_t bump_revision = 0;  // 0: no change
   LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
+  std::int64_t bumped_revision_min = 0;
 };
 
 struct Revisions {

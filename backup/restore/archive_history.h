@@ -8,6 +8,8 @@
 // Each segment is checked against the revision before it. If the backup's revision is in a segment
 // that cannot be decrypted, the next segment must have a RevisionDigest, or Replay fails.
 //
+// A segment that is damaged in two reads gets a marker (snapshot/damage.h).
+//
 // Only one segment is decompressed at a time. SegmentFetcher prefetches the next ones.
 //
 // Ownership: borrows the store.
@@ -37,7 +39,8 @@ class ArchivedHistory final : public offline::LaterHistory {
       const archive::RestoreTarget& target, archive::FindKey find_key,
       std::unique_ptr<archive::StorePool> pool = nullptr);
 
-  std::int64_t last() const override { return last_; }
+  std::int64_t last() const override { return legs_.back().last; }
+  std::int64_t last_of_snapshot() const override { return legs_.front().last; }
   Status Replay(std::int64_t revision,
                 const std::function<Status(const offline::LaterRow&)>& visit) override;
   bool Follows(const std::vector<offline::LaterRow>& rows) const override;
@@ -46,6 +49,9 @@ class ArchivedHistory final : public offline::LaterHistory {
 
   // The timestamp of the last restored revision; nullopt: it is the backup's revision.
   std::optional<snapshot::ArchiveTime> at() const { return at_; }
+  // The time up to which the restored state has every write. It may read one segment.
+  Result<snapshot::ArchiveTime> FindCompleteUntil();
+  bool crosses_fork() const { return legs_.size() > 1; }
   // After Replay: whether users or roles have changed since the backup. A restore always uses those
   // of the backup.
   bool users_changed() const {
@@ -53,19 +59,40 @@ class ArchivedHistory final : public offline::LaterHistory {
   }
 
  private:
+  using Visit = std::function<Status(const offline::LaterRow&)>;
+  // Leg: the part of the replay that is on one timeline.
+  struct Leg {
+    std::string timeline;
+    std::size_t begin = 0;  // in segments_
+    std::size_t end = 0;
+    std::int64_t base = 0;  // the revision at which it starts
+    std::int64_t last = 0;
+    std::string fork_point{};  // as in SegmentHead; empty for the first leg
+  };
+  // Cursor: how far a replay has come.
+  struct Cursor {
+    std::int64_t snapshot = 0;  // the revision passed to Replay
+    std::int64_t next = 0;
+    archive::RevisionDigest replayed{};  // of the revision before `next`
+  };
+
   ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
                   archive::FindKey find_key, std::unique_ptr<archive::StorePool> pool);
 
-  // Returns nullopt if the segment cannot be decrypted and the restore does not need its changes.
-  Result<std::optional<archive::Segment>> Read(std::size_t index, bool needed);
+  // Returns nullopt if the segment is unusable and the restore does not need its changes.
+  Result<std::optional<archive::Segment>> Read(const Leg& leg, std::size_t index, bool needed);
+  Result<archive::Segment> Download(std::size_t index);
+  Status ReplayLeg(const Leg& leg, Cursor& cursor, const Visit& visit);
   Status FindRevisionAt(snapshot::ArchiveTime time);
 
   objectstore::ObjectStore& store_;
   const archive::RestorePlan plan_;
+  std::vector<archive::StoredSegment> segments_;  // of all legs
+  std::vector<Leg> legs_;
   archive::SegmentFetcher fetcher_;
   archive::FindKey find_key_;
-  snapshot::ArchiveTime created_;  // when the backup started
-  std::int64_t last_ = 0;
+  snapshot::ArchiveTime created_;                        // the time of the last leg's base
+  std::optional<snapshot::ArchiveTime> complete_until_;  // nullopt: a segment must tell
   std::optional<snapshot::ArchiveTime> at_;
   archive::LeaseTtls leases_;
   std::optional<Error> skipped_;           // why Read last returned nullopt

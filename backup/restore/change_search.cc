@@ -39,8 +39,13 @@ class LineSearch {
     for (std::size_t i = 0; i < segments.size() && !found_.truncated; ++i) {
       if (segments[i].last <= seen_) continue;
       const auto object = TRY(fetcher.Fetch(i));
-      const archive::Segment segment = TRY(archive::ParseStoredSegment(
-          access.store, segments[i].key(), *object, access.find_key, access.sealed_only));
+      const auto parsed = archive::ParseStoredSegment(access.store, segments[i].key(), *object,
+                                                      access.find_key, access.sealed_only);
+      if (!parsed.ok()) {
+        found_.skipped = parsed.error();
+        continue;
+      }
+      const archive::Segment& segment = *parsed;
       TRY(segment.ForEach([&](const archive::RevisionChanges& changes) -> Status {
         Visit(segment.head(), changes);
         return {};
@@ -55,6 +60,7 @@ class LineSearch {
     if (changes.revision <= seen_ || found_.truncated) return;
     seen_ = changes.revision;
     FoundRevision revision;
+    revision.folder = line_.folder;
     revision.timeline = line_.timeline;
     revision.revision = changes.revision;
     revision.at = changes.at;

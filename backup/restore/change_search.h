@@ -1,6 +1,6 @@
 // ChangeSearch: lists the archived changes to a prefix, so that a user can choose a restore point.
 //
-// Errors: those of archive::ReadSegment.
+// Errors: the store's.
 // Thread: one.
 #pragma once
 
@@ -34,6 +34,7 @@ struct ChangedKey {
 };
 
 struct FoundRevision {
+  std::string folder;
   std::string timeline;
   std::int64_t revision = 0;
   snapshot::ArchiveTime at;
@@ -54,7 +55,8 @@ struct SearchedSpan {
 struct FoundChanges {
   std::vector<FoundRevision> revisions;  // line by line, oldest first
   std::vector<SearchedSpan> searched;
-  bool truncated = false;  // by revisions_max
+  bool truncated = false;        // by revisions_max
+  std::optional<Error> skipped;  // why the last unusable segment was not searched
 };
 
 struct SegmentAccess {

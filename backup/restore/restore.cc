@@ -5,6 +5,7 @@
 #include "backup/contract/failure.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/inventory.h"
+#include "backup/restore/confirm_damage.h"
 #include "backup/restore/disk_space.h"
 #include "foundation/base/etcd_errors.h"
 
@@ -47,41 +48,87 @@ Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store
   return std::optional<std::uint32_t>();
 }
 
+// Compares a database that has only the backup's data with what the member told.
+Status CompareWithManifest(objectstore::ObjectStore& store, const snapshot::Entry& entry,
+                           io::Disk& disk, const std::string& database, VerifyResult& result) {
+  result.hash = TRY(CompareHash(store, entry, disk, database));
+  auto match = TRY(offline::CompareInventory(disk, database, entry.manifest.inventory));
+  result.same = std::move(match.same);
+  if (match.difference.empty()) return {};
+  return DamagedBackup(store, entry,
+                       "the restored data differs from the cluster's: " + match.difference);
+}
+
+// Downloads the snapshot into `folder` and restores it. `inspect` gets a database with only the
+// backup's data. The archive is replayed afterwards, so that its damage never condemns the backup.
+Result<offline::Restored> FetchAndRestore(
+    objectstore::ObjectStore& store, const snapshot::Entry& entry, io::ChecksummedDisk& checked,
+    const std::string& folder, const offline::RestoreOptions& options,
+    const snapshot::Watcher& watcher, const std::function<Status(const std::string&)>& inspect) {
+  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
+  const std::string member = io::JoinPath(options.data_directory, "member");
+  std::optional<offline::Restored> restored;
+  const auto read_backup = [&]() -> Status {
+    if (restored) TRY(io::RemoveTree(checked, member));  // of the first read
+    TRY(failure::Attribute(snapshot::Fetch(store, entry, checked, snapshot, watcher),
+                           failure::StoreReason));
+    if (options.later == nullptr) {
+      restored = TRY(RestoreFetched(store, entry, checked, snapshot, options));
+      return inspect(member + "/snap/db");
+    }
+    const auto defect =
+        TRY(offline::CheckCompleteness(checked, snapshot, entry.manifest.content())).defect;
+    if (defect && !options.allow_incomplete)
+      return DamagedBackup(store, entry, "the snapshot is incomplete: " + *defect);
+    return inspect(snapshot);
+  };
+  TRY(ConfirmDamage(store, entry,
+                    [&] { return failure::Attribute(read_backup(), failure::DatabaseReason); }));
+  if (restored) return *std::move(restored);
+  return failure::Attribute(RestoreFetched(store, entry, checked, snapshot, options),
+                            failure::DatabaseReason);
+}
+
 Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
                                        const snapshot::Entry& entry, io::ChecksummedDisk& disk,
-                                       const std::string& folder, const std::string& snapshot,
-                                       offline::LaterHistory* later) {
+                                       const std::string& folder, const snapshot::Watcher& watcher,
+                                       const VerifiedHistory& history) {
   offline::RestoreOptions options;
-  options.later = later;
   options.data_directory = io::JoinPath(folder, "data");
-  const auto restored = TRY(RestoreFetched(store, entry, disk, snapshot, options));
+  options.later = history.later;
+  // The source has compacted its history, so all of it may be far larger than any volume.
+  options.mark_compacted = history.later != nullptr;
+  options.bump_revision = options.mark_compacted ? 1 : 0;
   VerifyResult result;
+  const auto compare = [&](const std::string& database) {
+    return CompareWithManifest(store, entry, disk, database, result);
+  };
+  const auto restored = TRY(FetchAndRestore(store, entry, disk, folder, options, watcher, compare));
+  if (!entry.plain)
+    snapshot::ClearDamage(store, snapshot::FolderAbove(entry.location), entry.location);
   result.restored = true;
   result.revision = restored.revision;
   if (restored.completeness.key_count_compared) result.key_count = entry.manifest.key_count;
-  const std::string database = io::JoinPath(restored.data_directory, "member/snap/db");
-  result.content_hash = TRY(offline::ContentHashOfFile(disk, database));
-  if (later != nullptr) {
-    result.later_hash = TRY(offline::HashKvOfFile(disk, database, Revision{later->last()})).hash;
-  } else {
-    result.hash = TRY(CompareHash(store, entry, disk, database));
-    auto match = TRY(offline::CompareInventory(disk, database, entry.manifest.inventory));
-    if (!match.difference.empty()) {
-      return DamagedBackup(store, entry,
-                           "the restored data differs from the cluster's: " + match.difference);
-    }
-    result.same = std::move(match.same);
+  result.content_hash =
+      TRY(offline::ContentHashOfFile(disk, options.data_directory + "/member/snap/db"));
+  if (history.later != nullptr && history.with_hash) {
+    result.later_hash = TRY(offline::HashKvWithHistory(
+        disk, io::JoinPath(folder, offline::kFetchedSnapshotName), *history.later));
   }
   return result;
 }
 
-// Nothing but the snapshot file itself tells its revision.
-Result<VerifyResult> FileRevision(io::Disk& disk, const std::string& snapshot) {
-  const auto file = offline::HashKvOfFile(disk, snapshot, Revision{0});
-  if (!file.ok()) {
-    return file.error();
-  }
-  return VerifyResult{.revision = file->revision};
+Result<VerifyResult> CompareChecksums(objectstore::ObjectStore& store, const snapshot::Entry& entry,
+                                      io::Disk& disk, const std::string& folder,
+                                      const snapshot::Watcher& watcher) {
+  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
+  TRY(ConfirmDamage(store, entry,
+                    [&] { return snapshot::Fetch(store, entry, disk, snapshot, watcher); }));
+  if (!entry.plain) return VerifyResult{};
+  // Nothing but the snapshot file itself tells its revision.
+  const auto file = TRY(failure::Attribute(offline::HashKvOfFile(disk, snapshot, Revision{0}),
+                                           failure::DatabaseReason));
+  return VerifyResult{.revision = file.revision};
 }
 
 }  // namespace
@@ -109,9 +156,8 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   TRY(failure::Attribute(disk.MakeDirectories(directory), failure::DiskReason));
   TRY(failure::Attribute(CheckDiskSpace(disk, directory, entry), failure::DiskReason));
   io::ChecksummedDisk checked(disk);
-  TRY(snapshot::Fetch(store, entry, checked, snapshot, watcher));
-  auto restored = failure::Attribute(RestoreFetched(store, entry, checked, snapshot, options),
-                                     failure::DatabaseReason);
+  auto restored = FetchAndRestore(store, entry, checked, directory, options, watcher,
+                                  [](const std::string&) { return Status(); });
   const Status removed = failure::Attribute(io::RemoveTree(disk, snapshot), failure::DiskReason);
   if (!restored.ok()) return std::move(restored).error();
   TRY(Status(removed));
@@ -122,22 +168,16 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
 
 Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                             io::Disk& disk, const std::string& scratch, bool checksum_only,
-                            const snapshot::Watcher& watcher, offline::LaterHistory* later) {
+                            const snapshot::Watcher& watcher, const VerifiedHistory& history) {
   const std::string folder = io::JoinPath(scratch, "quorate-verify-" + entry.manifest.sha256);
   TRY(failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason));
   TRY(failure::Attribute(disk.MakeDirectories(folder), failure::DiskReason));
-  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
-  Result<VerifyResult> result = VerifyResult{};
   io::ChecksummedDisk checked(disk);
-  Status fetched = snapshot::Fetch(store, entry, checked, snapshot, watcher);
-  if (!fetched.ok()) {
-    result = std::move(fetched).error();
-  } else if (!checksum_only) {
-    result = failure::Attribute(RestoreAndCompare(store, entry, checked, folder, snapshot, later),
-                                failure::DatabaseReason);
-  } else if (entry.plain) {
-    result = failure::Attribute(FileRevision(disk, snapshot), failure::DatabaseReason);
-  }
+  auto result =
+      checksum_only
+          ? CompareChecksums(store, entry, disk, folder, watcher)
+          : failure::Attribute(RestoreAndCompare(store, entry, checked, folder, watcher, history),
+                               failure::DatabaseReason);
   const Status removed = failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason);
   if (result.ok() && !removed.ok()) {
     return removed.error();

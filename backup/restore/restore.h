@@ -4,6 +4,7 @@
 // removes the snapshot. It may be interrupted at any moment and run again. Verify does the same in
 // a scratch directory. It then compares what was restored with what the member told when the backup
 // was made: the key count, HashKV, and the inventory of leases, users, roles and alarms.
+// Both record damage in the store, and a test restore that passes clears that record.
 #pragma once
 
 #include <optional>
@@ -39,18 +40,22 @@ struct VerifyResult {
   std::optional<std::int64_t> key_count;  // the same for the number of keys
   // Parts of the inventory that match, such as ("leases", 3); empty: the manifest has none.
   std::vector<std::pair<std::string, std::uint64_t>> same;
-  // HashKV at the last revision of `later`, computed from what was restored.
+  // HashKV at the last revision of `later`.
   std::optional<std::uint32_t> later_hash;
   // Of the keys that were restored (offline/hash_kv.h); absent if nothing was.
   std::optional<std::uint32_t> content_hash;
 };
 
+struct VerifiedHistory {
+  offline::LaterHistory* later = nullptr;  // these changes are restored too; null: none
+  bool with_hash = false;                  // computes later_hash, which reads them again
+};
+
 // scratch: an existing directory, from which Verify removes its files again. checksum_only:
-// restores nothing and does not use `scratch`. later: restores these changes too; null: none.
+// restores nothing and does not use `scratch`.
 // Errors: kDataLoss when the backup has changed since it was made.
 Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                             io::Disk& disk, const std::string& scratch, bool checksum_only,
-                            const snapshot::Watcher& watcher,
-                            offline::LaterHistory* later = nullptr);
+                            const snapshot::Watcher& watcher, const VerifiedHistory& history = {});
 
 }  // namespace quorate::backup::restore

@@ -12,6 +12,7 @@
 #include "backup/retention/retention.h"
 #include "backup/snapshot/cluster_lineage.h"
 #include "backup/snapshot/object_names.h"
+#include "backup/snapshot/recency.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/io/real_clock.h"
 
@@ -166,22 +167,17 @@ std::string DoubtAbout(const Entry& latest, const std::vector<Entry>& entries,
   return doubt.empty() ? "" : "latest is " + Describe(latest) + doubt;
 }
 
-// The newest by time. What is dated ahead is newer only if its revision says so, or if there is
-// nothing else. A backup with an earlier time and a higher revision is not newer: a cluster that
-// was recovered or restored may keep its id, and has gone back.
-Entry Latest(std::vector<Entry> entries, const std::string& latest_time) {
+Entry Latest(std::vector<Entry> entries, Time now) {
   std::ranges::sort(entries, Older);
-  const auto ahead = std::ranges::partition_point(
-      entries, [&](const Entry& entry) { return entry.manifest.created <= latest_time; });
-  auto latest = ahead == entries.begin() ? entries.end() - 1 : ahead - 1;
-  if (latest < ahead) {
-    for (auto entry = ahead; entry != entries.end(); ++entry) {
-      const bool more = entry->manifest.revision > latest->manifest.revision;
-      if (more && OfOneCluster(*entry, *latest)) latest = entry;
-    }
+  std::vector<DatedState> states;
+  states.reserve(entries.size());
+  for (const Entry& entry : entries) {
+    states.push_back({CreatedAt(entry), entry.manifest.revision,
+                      FolderAbove(entry.location) + " " + FolderOf(entry.manifest) + " " +
+                          entry.manifest.cluster_id});
   }
-  Entry found = *latest;
-  found.doubt = DoubtAbout(found, entries, latest_time);
+  Entry found = entries[NewestState(states, std::chrono::floor<std::chrono::milliseconds>(now))];
+  found.doubt = DoubtAbout(found, entries, LatestTime(now));
   return found;
 }
 
@@ -196,13 +192,14 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
     (entry.problem.empty() ? good : bad).push_back(std::move(entry));
   }
   std::optional<Entry> latest;
-  if (!good.empty()) latest = Latest(good, LatestTime(now));
+  if (!good.empty()) latest = Latest(good, now.value_or(io::RealClock().WallNow()));
   for (const Entry& entry : bad) {
     if (latest && OlderPlace(entry.location, latest->location)) continue;
     if (entry.unreadable()) {
       return Annotate(ErrorOf(entry), "the newest backup is not known");
     }
     if (!latest) continue;
+    latest->newer_is_damaged = true;
     if (latest->doubt.empty()) latest->doubt = "latest is " + Describe(*latest);
     latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
   }
@@ -262,6 +259,7 @@ Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& fo
 void BackupCollector::Add(const objectstore::ObjectInfo& object) {
   const std::string_view name = NameIn(object.key);
   if (name.size() == object.key.size()) return;  // in no folder
+  if (auto marker = ParseDamageKey(object.key)) markers_.push_back(*std::move(marker));
   if (name == kManifestName) found_[FolderAbove(object.key)].manifest = true;
   if (name == kSnapshotName) found_[FolderAbove(object.key)].snapshot = true;
 }
@@ -298,7 +296,18 @@ Result<std::vector<Entry>> ListOwn(objectstore::ObjectStore& store, const std::s
 }
 
 Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::string& folder) {
-  return TRY(Collect(store, PrefixOf(folder))).Finish(store);
+  const BackupCollector collector = TRY(Collect(store, PrefixOf(folder)));
+  std::vector<Entry> entries = collector.Finish(store);
+  MarkDamaged(FindDamaged(store, collector.markers()), entries);
+  return entries;
+}
+
+void MarkDamaged(const std::set<std::string>& damaged, std::vector<Entry>& entries) {
+  for (Entry& entry : entries) {
+    if (!entry.problem.empty() || !damaged.contains(entry.location)) continue;
+    entry.problem = "a verification or restore found it damaged";
+    entry.problem_reason = backup_contract::kReasonBackupDamaged;
+  }
 }
 
 Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
@@ -396,7 +405,9 @@ Status Delete(objectstore::ObjectStore& store, const std::string& location) {
     }
   }
   TRY(store.Delete(manifest));
-  return store.Delete(snapshot);
+  TRY(store.Delete(snapshot));
+  ClearDamage(store, FolderAbove(location), location);
+  return {};
 }
 
 std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& rules,

@@ -18,6 +18,7 @@
 #include "backup/contract/contract.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/archive_time.h"
+#include "backup/snapshot/damage.h"
 #include "backup/snapshot/manifest.h"
 #include "foundation/base/result.h"
 
@@ -38,9 +39,17 @@ struct Entry {
   // A sentence that says why "latest" could mean another backup too; empty: there is no doubt.
   std::string doubt{};
   std::string timeline = backup_contract::kInitialTimeline;  // set by AssignTimelines
+  bool newer_is_damaged = false;  // "latest" has skipped a damaged manifest
 
   // Whether the backup may well be good, although its manifest cannot be read here and now.
-  bool unreadable() const { return !problem.empty() && problem_code != Code::kDataLoss; }
+  bool unreadable() const {
+    return !problem.empty() && problem_code != Code::kDataLoss && !has_manifest();
+  }
+  // Whether all of its objects exist, even if it is marked as damaged or its key is missing.
+  bool is_complete() const {
+    return problem.empty() || (has_manifest() && !problem_reason.empty());
+  }
+  bool has_manifest() const { return problem.empty() || !manifest.created.empty(); }
   bool operator==(const Entry&) const = default;
 };
 
@@ -71,6 +80,7 @@ class BackupCollector {
   // not in the listing has a problem.
   std::vector<Entry> Finish(objectstore::ObjectStore& store,
                             const std::vector<Entry>& known = {}) const;
+  const std::vector<DamageMarker>& markers() const { return markers_; }
 
  private:
   struct Objects {
@@ -79,7 +89,11 @@ class BackupCollector {
   };
 
   std::map<std::string, Objects> found_;  // by location
+  std::vector<DamageMarker> markers_;
 };
+
+// Gives the entries with these locations a problem. Pure.
+void MarkDamaged(const std::set<std::string>& damaged, std::vector<Entry>& entries);
 
 // The backups directly in a cluster's folder, found without listing its archive; oldest first.
 // known: as for BackupCollector.
@@ -96,8 +110,7 @@ Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::stri
 // kAlreadyExists if "latest" could mean several clusters of one name (cluster_lineage.h). The
 // store's own, also if it does not give a manifest that may be the newest.
 //
-// The newest is the one with the latest time. If that time is still to come, a clock was wrong, and
-// the backup is the newest only if its revision says so.
+// recency.h says which backup is the newest.
 Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
                    std::optional<std::chrono::system_clock::time_point> now = {});
 

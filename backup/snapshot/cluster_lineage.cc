@@ -30,7 +30,7 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
     const bool same_name =
         other.name_space == backup.name_space && other.cluster_name == backup.cluster_name;
     // A cluster at revision 1 has never had a key.
-    if (!entry.problem.empty() || !same_name || other.revision <= 1 ||
+    if (!entry.has_manifest() || !same_name || other.revision <= 1 ||
         continued.contains(other.cluster_uid)) {
       continue;
     }

@@ -90,7 +90,7 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const std::string key = entry.location + "/" + std::string(kSnapshotName);
   const std::string description = entry.location + "/" + std::string(kManifestName);
   const std::string manifest = TRY(objectstore::GetComplete(from, description, kManifestBytesMax));
-  TRY(CopyTimelines(from, FolderAbove(entry.location), to));
+  TRY(CopyRecords(from, FolderAbove(entry.location), to));
   if (TRY(IsComplete(to, entry.location, manifest))) return Copied::kWasComplete;
   const bool had = TRY(Has(to, key, entry.manifest, limiter));
   if (!had) TRY(Send(from, entry, key, to, limiter, watcher));

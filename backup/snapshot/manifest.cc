@@ -104,6 +104,9 @@ Manifest FromJson(const Json& json) {
   manifest.revision = snapshot.at("revision").get_ref<const Json::number_integer_t&>();
   manifest.size_bytes = snapshot.at("sizeBytes").get_ref<const Json::number_unsigned_t&>();
   manifest.stored_bytes = snapshot.at("storedBytes").get_ref<const Json::number_unsigned_t&>();
+  if (const auto last = snapshot.find("lastRevision"); last != snapshot.end()) {
+    manifest.last_revision = last->get_ref<const Json::number_integer_t&>();
+  }
   manifest.sha256 = snapshot.at("sha256").get<std::string>();
   if (json.at("format") == kFormat) {
     manifest.database_sha256 = snapshot.at("databaseSha256").get<std::string>();
@@ -180,6 +183,7 @@ Json OpenPart(const Manifest& manifest) {
   if (!manifest.returns_to.empty()) json["returnsTo"] = manifest.returns_to;
   Json& snapshot = json["snapshot"];
   if (!manifest.encrypted()) snapshot["databaseSha256"] = manifest.database_sha256;
+  if (manifest.last_revision != 0) snapshot["lastRevision"] = manifest.last_revision;
   snapshot["storageVersion"] = manifest.storage_version;
   if (!manifest.encrypted()) {
     snapshot["hashKV"] = HashesOf(manifest);

@@ -62,6 +62,8 @@ struct Manifest {
   // The cluster was about to return to an earlier state when the backup was made: what a restore of
   // that state is told, "ns/db/uid/20261121T084300Z-42-9f3c01ab --time=..."; "": no such return.
   std::string returns_to;
+  // The snapshot's last revision, if changes were made while it was taken; 0: none, or unknown.
+  std::int64_t last_revision = 0;
   std::string tool;  // program and version that made the backup
   // The key that an encrypted backup needs, as in SealKey; empty for other backups.
   std::string key;

@@ -192,8 +192,9 @@ Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
   };
   const auto summary = TRY(failure::Attribute(etcdclient::FetchSnapshot(client, endpoint, receive),
                                               failure::ClusterReason));
-  if (const auto defect = completeness.Finish().defect)
-    return IncompleteSnapshot(manifest, *defect);
+  const offline::Completeness checked = completeness.Finish();
+  if (checked.defect) return IncompleteSnapshot(manifest, *checked.defect);
+  if (checked.last_revision > manifest.revision) manifest.last_revision = checked.last_revision;
   TRY(ahead.Finish());
   TRY(compressor.Finish());
   if (sealer.has_value()) TRY(sealer->Finish());
@@ -215,14 +216,10 @@ Status CheckSize(objectstore::ObjectStore& store, const std::string& object, std
                                     " bytes after " + std::to_string(sent) + " were stored"};
 }
 
-}  // namespace
-
-Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
-                   const SaveOptions& options, system_clock::time_point now,
-                   const Watcher& watcher) {
-  const io::RealClock clock;
-  const auto begin = clock.Now();
-  const Source source = TRY(ChooseSource(client, options.from_leader));
+Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
+                       objectstore::ObjectStore& store, const SaveOptions& options,
+                       const std::function<system_clock::time_point()>& read_clock,
+                       const Watcher& watcher) {
   Saved saved;
   Manifest& manifest = saved.manifest;
   manifest = DescribeSource(source, options);
@@ -234,7 +231,7 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
   }
   // A return to a time takes a backup that was made before. So this must not be before the
   // revision, although the members or the store may have taken long to answer.
-  now += std::chrono::duration_cast<system_clock::duration>(clock.Now() - begin);
+  const system_clock::time_point now = read_clock();
   manifest.created = objectstore::FormatInstant(now);
   manifest.key_count = CountKeys(client, source.endpoint, manifest.revision);
   NoteHash(client, source.endpoint, manifest);
@@ -272,10 +269,42 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
   return saved;
 }
 
-Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader) {
+bool IsFaultOfMember(const Error& error) {
+  return error.code != Code::kCancelled &&
+         (error.reason == backup_contract::kReasonClusterUnreachable ||
+          error.reason == backup_contract::kReasonClusterFailed ||
+          error.reason == backup_contract::kReasonSnapshotInterrupted);
+}
+
+}  // namespace
+
+Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
+                   const SaveOptions& options, system_clock::time_point now,
+                   const Watcher& watcher) {
+  const io::RealClock clock;
+  const auto read_clock = [&, begin = clock.Now()] {
+    return now + std::chrono::duration_cast<system_clock::duration>(clock.Now() - begin);
+  };
+  Source source = TRY(ChooseSource(client, options.from_leader));
+  std::map<std::string, Error> failed;
+  while (true) {
+    auto saved = SaveFrom(client, source, store, options, read_clock, watcher);
+    if (saved.ok()) saved->failed = failed;
+    if (saved.ok() || !IsFaultOfMember(saved.error())) return saved;
+    failed.emplace(source.endpoint, saved.error());
+    auto next = ChooseSource(client, options.from_leader, failed);
+    // A member that is cut off from the others would give old data a new date.
+    if (!next.ok() || (next->status.leader() == 0 && source.status.leader() != 0)) return saved;
+    source = *std::move(next);
+  }
+}
+
+Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader,
+                            const std::map<std::string, Error>& failed) {
   std::optional<Source> best;
   std::optional<Error> last;
   for (const auto& endpoint : client.endpoints()) {
+    if (failed.contains(endpoint)) continue;
     auto status = client.StatusOf(endpoint, {.one_round = true});
     if (!status.ok()) {
       last = status.error();

@@ -9,7 +9,7 @@
 // (backup/snapshot/inventory_collector.h). A refusal leaves that out of the manifest.
 //
 // A snapshot that lacks revisions, or disagrees with the member's key index, is not stored
-// (backup/offline/completeness.h).
+// (backup/offline/completeness.h). If a member fails, the next one is tried.
 //
 // Credentials may allow nothing but writing. What they keep us from reading is not checked then.
 //
@@ -21,6 +21,7 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -64,6 +65,7 @@ struct SaveOptions {
 struct Saved {
   std::string location;  // the backup's folder, relative to the store
   Manifest manifest;
+  std::map<std::string, Error> failed{};  // the endpoints that were tried before
 };
 
 // `now`: the time of this call. The backup's time is that at which its revision was known.
@@ -78,6 +80,7 @@ struct Source {
   std::string name;
   etcdserverpb::StatusResponse status;
 };
-Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader);
+Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader,
+                            const std::map<std::string, Error>& failed = {});
 
 }  // namespace quorate::backup::snapshot

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/write_once.h"
@@ -29,7 +30,7 @@ std::string StoredTimeline::key() const {
          std::string(kRecordSuffix);
 }
 
-std::optional<StoredTimeline> ParseTimelineKey(const std::string& key) {
+std::optional<StoredTimeline> ParseTimelineKey(const std::string& key, std::uint64_t bytes) {
   if (!key.ends_with(kRecordSuffix)) return std::nullopt;
   auto folder = FolderContaining(FolderAbove(key), kTimelinesFolder);
   std::string_view name = NameIn(key);
@@ -39,13 +40,27 @@ std::optional<StoredTimeline> ParseTimelineKey(const std::string& key) {
   const auto start = ReadNumbers(name.substr(0, dash), 1);
   const std::string_view id = name.substr(dash + 1);
   if (!start || !backup_contract::IsTimelineId(id)) return std::nullopt;
-  return StoredTimeline{*std::move(folder), TimeOfNumber(start->front()), std::string(id)};
+  return StoredTimeline{*std::move(folder), TimeOfNumber(start->front()), std::string(id), bytes};
+}
+
+Status ReadRecord(objectstore::ObjectStore& store, StoredTimeline& timeline) {
+  const auto text = objectstore::Get(store, timeline.key(), kRecordBytesMax);
+  if (!text.ok()) return failure::IsTransient(text.error()) ? Status(text.error()) : Status();
+  if (auto record = backup_contract::ParseTimeline(*text); record.ok())
+    timeline.record = *std::move(record);
+  return {};
+}
+
+std::string ForkPointOf(const backup_contract::Timeline& record) {
+  const bool known = !record.source_timeline.empty() && record.branch_revision > 0 &&
+                     record.start_revision >= record.branch_revision;
+  return known ? record.source_timeline + "@" + std::to_string(record.branch_revision) : "";
 }
 
 Result<Timelines> ListTimelines(objectstore::ObjectStore& store, const std::string& folder) {
   Timelines timelines;
   for (const auto& object : TRY(store.List(PrefixOf(folder) + kTimelinesFolder + "/"))) {
-    auto timeline = ParseTimelineKey(object.key);
+    auto timeline = ParseTimelineKey(object.key, object.size);
     if (timeline && timeline->folder == folder) timelines.push_back(*std::move(timeline));
   }
   return timelines;
@@ -57,27 +72,38 @@ Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::st
   const bool blind = !listed.ok() && listed.error().code == Code::kPermissionDenied;
   Timelines timelines = blind ? Timelines() : TRY(std::move(listed));
   for (const backup_contract::Timeline& record : given) {
-    if (FindRecord(timelines, folder, record.id) != nullptr) continue;
+    const std::string text = backup_contract::FormatTimeline(record) + "\n";
+    if (const StoredTimeline* const stored = FindRecord(timelines, folder, record.id)) {
+      // An earlier release drops the fields that it does not know.
+      if (record.start_revision != 0 && stored->bytes < text.size())
+        static_cast<void>(store.Put(stored->key(), text).ok());
+      continue;
+    }
     const auto start = TRY(ParseArchiveTime(record.start));
     timelines.push_back({folder, start, record.id});
-    const Status put =
-        PutOnce(store, timelines.back().key(), backup_contract::FormatTimeline(record) + "\n");
+    const Status put = PutOnce(store, timelines.back().key(), text);
     // Without a listing, a refusal may only mean that a write-once bucket has the record already.
     if (!put.ok() && (!blind || put.error().code == Code::kUnavailable)) return put.error();
   }
   return timelines;
 }
 
-Status CopyTimelines(objectstore::ObjectStore& from, const std::string& folder,
-                     objectstore::ObjectStore& to) {
-  const Timelines timelines = TRY(ListTimelines(from, folder));
-  if (timelines.empty()) return {};
-  const Timelines copied = TRY(ListTimelines(to, folder));
-  for (const StoredTimeline& timeline : timelines) {
-    if (FindRecord(copied, folder, timeline.id) != nullptr) continue;
-    const std::string key = timeline.key();
-    const std::string record = TRY(objectstore::GetComplete(from, key, kTimelineBytesMax));
-    TRY(PutOnce(to, key, record));
+Status CopyRecords(objectstore::ObjectStore& from, const std::string& folder,
+                   objectstore::ObjectStore& to) {
+  for (const char* const name : {kTimelinesFolder, kManifestsFolder}) {
+    const std::string prefix = PrefixOf(folder) + name + "/";
+    const auto objects = TRY(from.List(prefix));
+    if (objects.empty()) continue;
+    const auto copies = TRY(to.List(prefix));
+    for (const objectstore::ObjectInfo& object : objects) {
+      const auto copy = std::ranges::find(copies, object.key, &objectstore::ObjectInfo::key);
+      if (FolderAbove(object.key) + "/" != prefix ||
+          (copy != copies.end() && copy->size >= object.size))
+        continue;
+      const std::string record = TRY(objectstore::GetComplete(from, object.key, kRecordBytesMax));
+      Status put = PutOnce(to, object.key, record);
+      if (!put.ok() && copy == copies.end()) return put;
+    }
   }
   return {};
 }

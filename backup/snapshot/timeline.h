@@ -2,8 +2,8 @@
 //
 //   <cluster's folder>/timelines/<start>-<id>.json
 //
-// A record is written once. Its name contains everything that a restore needs, so a listing is
-// enough. The initial timeline has no record.
+// A record is written once. Its name says when the timeline was live, and its content where a
+// restore has forked it. The initial timeline has no record.
 //
 // Thread: one.
 #pragma once
@@ -18,20 +18,30 @@
 
 namespace quorate::backup::snapshot {
 
-inline constexpr std::uint64_t kTimelineBytesMax = 16384;
+inline constexpr std::uint64_t kRecordBytesMax = 4U << 20U;
+inline constexpr const char* kManifestsFolder = "manifests";  // see archive/cluster_manifests.h
 
 struct StoredTimeline {
   std::string folder{};  // the cluster's
   ArchiveTime start{};
   std::string id = backup_contract::kInitialTimeline;
+  std::uint64_t bytes = 0;             // 0: the store lacks the record
+  backup_contract::Timeline record{};  // empty until it is read
 
   std::string key() const;
-  bool operator==(const StoredTimeline&) const = default;
+  // Compares only what a listing shows.
+  bool operator==(const StoredTimeline& other) const {
+    return key() == other.key() && bytes == other.bytes;
+  }
 };
 using Timelines = std::vector<StoredTimeline>;
 
 // nullopt: the object is not a timeline record.
-std::optional<StoredTimeline> ParseTimelineKey(const std::string& key);
+std::optional<StoredTimeline> ParseTimelineKey(const std::string& key, std::uint64_t bytes = 0);
+// Leaves the record empty if it is damaged or may not be read. Errors: transient ones of the store.
+Status ReadRecord(objectstore::ObjectStore& store, StoredTimeline& timeline);
+// Where a restore has forked the timeline, as "TIMELINE@REVISION"; empty: the record does not say.
+std::string ForkPointOf(const backup_contract::Timeline& record);
 
 // The records of the cluster that has this folder.
 Result<Timelines> ListTimelines(objectstore::ObjectStore& store, const std::string& folder);
@@ -42,9 +52,9 @@ Result<Timelines> ListTimelines(objectstore::ObjectStore& store, const std::stri
 Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::string& folder,
                                   const std::vector<backup_contract::Timeline>& given);
 
-// Copies the records that the destination lacks.
-Status CopyTimelines(objectstore::ObjectStore& from, const std::string& folder,
-                     objectstore::ObjectStore& to);
+// Copies the timeline records and the cluster manifests that the destination lacks.
+Status CopyRecords(objectstore::ObjectStore& from, const std::string& folder,
+                   objectstore::ObjectStore& to);
 
 // The timeline that was live at this time.
 StoredTimeline LiveTimeline(const Timelines& timelines, const std::string& folder,

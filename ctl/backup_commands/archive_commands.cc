@@ -8,8 +8,10 @@
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/archiver.h"
 #include "backup/archive/segment_keys.h"
+#include "backup/archive/store_query.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/contract/resolution.h"
 #include "ctl/backup_commands/archive_status_server.h"
 #include "ctl/backup_commands/second_store.h"
 #include "ctl/output/format.h"
@@ -124,6 +126,7 @@ class SecondArchive {
 Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags& flags,
                        backup::archive::ArchiveOptions& options) {
   options.timelines = TRY(run.Timelines());
+  options.manifests = run.Variable(backup_contract::kManifestsVariable);
   options.key = TRY(run.NewKey());
   options.find_key = KeysOf(session, flags);
   options.sealed_only = run.Keys().sealed_only();
@@ -218,7 +221,14 @@ Result<std::string> PrintRanges(const output::Style& style,
 Status ExcludeMissingKeys(cli::Session& session, BackupRun& run, const BackupFlags& flags,
                           backup::objectstore::ObjectStore& store,
                           backup::archive::StoreContents& contents) {
-  if (!flags.keys.given()) return {};
+  if (!flags.keys.given()) {
+    for (const backup::archive::KeyRef& key : backup::archive::KeysOf(contents)) {
+      if (key.id.empty()) continue;
+      session.err() << "some ranges need key \"" << key.name << "\" with the id " << key.id
+                    << "; add --encryption-keys to list only what can be restored\n";
+    }
+    return {};
+  }
   const auto is_usable =
       backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
   const auto missing = TRY(backup::archive::ExcludeUnusableKeys(store, is_usable, contents));
@@ -233,11 +243,11 @@ Status ExcludeMissingKeys(cli::Session& session, BackupRun& run, const BackupFla
   return {};
 }
 
-cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
+cli::Exit ListRanges(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  auto contents = backup::archive::ReadCatalog(**store, FolderOf(flags), {});
   if (!contents.ok()) return run.Failed(contents.error());
   const Status checked = ExcludeMissingKeys(session, run, flags, **store, *contents);
   if (!checked.ok()) return run.Failed(checked.error());
@@ -262,7 +272,11 @@ cli::Exit PrintCatalog(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  backup::archive::QueryOptions query;
+  if (flags.keys.given())
+    query.is_usable =
+        backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
+  const auto contents = backup::archive::ReadCatalog(**store, FolderOf(flags), query);
   if (!contents.ok()) return run.Failed(contents.error());
   session.out() << backup::archive::CatalogJson(*contents);
   return run.Done(backup::snapshot::SuccessReport("", {}));
@@ -301,7 +315,7 @@ cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
       "Runs until SIGINT or SIGTERM, and resumes where the archive in the store ends. A new "
       "archive\n"
       "starts at the newest backup, which it needs as its base backup. See also \"backup "
-      "moments\"\n"
+      "ranges\"\n"
       "and \"backup restore --time\".\n"
       "With --to, the archive is also copied to a second store within seconds. Use \"backup copy\" "
       "to\n"
@@ -315,24 +329,27 @@ cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags) {
                        .arguments = "[folder]",
                        .summary = "Prints all backups and recovery ranges as one line of JSON",
                        .words = &flags->words};
-  catalog.details = "It needs no encryption keys. `kubectl quorate backups` runs it in a pod.";
+  catalog.details =
+      "It checks encryption keys only if they are given. `kubectl quorate backups` runs it in a "
+      "pod.";
   catalog.run = [flags](cli::Session& s) { return PrintCatalog(s, *flags); };
   return catalog;
 }
 
-cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command moments{.name = "moments",
-                       .arguments = "[folder]",
-                       .summary = "Lists the ranges available for point-in-time recovery",
-                       .words = &flags->words};
-  moments.details =
+cli::Command RangesCommand(const std::shared_ptr<BackupFlags>& flags) {
+  cli::Command ranges{.name = "ranges",
+                      .arguments = "[folder]",
+                      .summary = "Lists the ranges available for point-in-time recovery",
+                      .words = &flags->words,
+                      .alias = "moments"};
+  ranges.details =
       "Prints one line per gap-free range: folder, from, until, first revision, last revision,\n"
       "number of base backups, timeline. Every revision in a range can be restored. So can every\n"
       "time, except while the archiver was not running; those periods are listed on stderr.\n\n"
       "With --encryption-keys or --encryption-key-command, only what can be restored with those\n"
       "keys is listed. Without them, encryption keys are not checked.";
-  moments.run = [flags](cli::Session& s) { return ListMoments(s, *flags); };
-  return moments;
+  ranges.run = [flags](cli::Session& s) { return ListRanges(s, *flags); };
+  return ranges;
 }
 
 }  // namespace quorate::ctl::backup_commands

@@ -1,4 +1,4 @@
-// ArchiveCommands: `quoratectl backup archive`, `moments` and `catalog`.
+// ArchiveCommands: `quoratectl backup archive`, `ranges` and `catalog`.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@ namespace quorate::ctl::backup_commands {
 backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags);
 
 cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // runs the archiver
-cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags);  // lists recovery ranges
+cli::Command RangesCommand(const std::shared_ptr<BackupFlags>& flags);   // lists recovery ranges
 cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags);  // those, and the backups
 
 }  // namespace quorate::ctl::backup_commands

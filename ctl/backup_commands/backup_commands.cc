@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "backup/archive/archive_orphans.h"
+#include "backup/archive/archive_trim.h"
+#include "backup/archive/cluster_manifests.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
 #include "backup/snapshot/archive_time.h"
@@ -11,6 +13,7 @@
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/commands.h"
+#include "ctl/backup_commands/restore_source.h"
 #include "ctl/cli/progress_line.h"
 #include "ctl/output/format.h"
 #include "ctl/output/go_json.h"
@@ -34,7 +37,7 @@ Result<backup::snapshot::ArchiveTime> ReadRecoveredAt(const cli::Session& sessio
 // The backup has succeeded, so a store that does not answer this question fails nothing.
 std::vector<std::pair<std::string, std::string>> WarnOfEarlierCluster(
     cli::Session& session, backup::objectstore::ObjectStore& store,
-    const backup::snapshot::Manifest& manifest) {
+    const backup::snapshot::Manifest& manifest, backup::snapshot::ArchiveTime now) {
   const auto earlier = backup::snapshot::FindEarlierCluster(store, manifest);
   if (!earlier.ok() || !earlier->has_value()) return {};
   const std::string& location = (*earlier)->location;
@@ -42,7 +45,15 @@ std::vector<std::pair<std::string, std::string>> WarnOfEarlierCluster(
       << "Warning: an earlier cluster of this name has backups, and this cluster does not "
          "continue its data; its newest backup is "
       << location << "\n";
-  return {{backup_contract::kEarlierClusterBackupField, location}};
+  ReportFields fields;
+  if (const auto contents =
+          backup::archive::ReadCatalog(store, backup::snapshot::FolderAbove(location), {});
+      contents.ok()) {
+    const auto newest = backup::archive::ResolveNewest(*contents, now);
+    if (!newest.ends.empty()) fields = NewerDataFields(newest.ends.front().range);
+  }
+  fields.emplace_back(backup_contract::kEarlierClusterBackupField, location);
+  return fields;
 }
 
 cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
@@ -91,13 +102,22 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
                 << output::FormatBytes(manifest.size_bytes) << " stored as "
                 << output::FormatBytes(manifest.stored_bytes) << ", read from "
                 << (manifest.member.empty() ? manifest.member_id : manifest.member) << "\n";
+  for (const auto& [endpoint, error] : saved->failed)
+    session.err() << "Warning: " << endpoint << " was tried first: " << error.message << "\n";
   if (!manifest.key_count) {
     session.err()
         << "Warning: the member did not count its keys, so the backup has no key count to verify\n";
   }
+  const Status described = backup::archive::StoreManifests(
+      **store, backup::snapshot::FolderOf(manifest),
+      run.Variable(backup_contract::kManifestsVariable), options.key,
+      backup::snapshot::CreatedAt({.manifest = manifest}));
+  if (!described.ok())
+    session.err() << "Warning: cannot store the cluster's manifests: " << described.error().message
+                  << "\n";
   if (manifest.encrypted()) session.out() << "Encrypted with key " << manifest.key << "\n";
   return run.Done(backup::snapshot::SuccessReport(
-      saved->location, manifest, WarnOfEarlierCluster(session, **store, manifest)));
+      saved->location, manifest, WarnOfEarlierCluster(session, **store, manifest, run.Now())));
 }
 
 std::string JsonOf(const backup::snapshot::Entry& entry) {
@@ -193,10 +213,12 @@ cli::Exit RetainBackups(cli::Session& session, const BackupFlags& flags) {
   }
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  const auto entries = backup::snapshot::List(**store, FolderOf(flags));
-  if (!entries.ok()) return run.Failed(entries.error());
+  const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  if (!contents.ok()) return run.Failed(contents.error());
+  const std::set<std::string> needed = backup::archive::BackupsForForks(*contents);
   for (const auto& location :
-       backup::snapshot::Expired(*entries, retention, session.clock().WallNow())) {
+       backup::snapshot::Expired(contents->entries, retention, session.clock().WallNow())) {
+    if (needed.contains(location)) continue;
     if (!flags.dry_run) {
       const Status deleted = backup::snapshot::Delete(**store, location);
       if (!deleted.ok()) return run.Failed(deleted.error());
@@ -325,11 +347,12 @@ cli::Command BackupCommands() {
       .name = backup_contract::kBackupCommand,
       .summary = "Backup, restore and point-in-time recovery with object stores and directories"};
   group.flags = SharedFlags(*flags);
-  group.commands = {SaveCommand(flags),          ListCommand(flags),    VerifyBackupCommand(flags),
-                    RestoreBackupCommand(flags), PutBackCommand(flags), CopyBackupCommand(flags),
-                    DeleteBackupCommand(flags),  RetainCommand(flags),  ArchiveCommand(flags),
-                    MomentsCommand(flags),       ChangesCommand(flags), BackupTopCommand(flags),
-                    CheckStoreCommand(flags),    CatalogCommand(flags)};
+  group.commands = {
+      SaveCommand(flags),          ListCommand(flags),        VerifyBackupCommand(flags),
+      RestoreBackupCommand(flags), RestoreKeysCommand(flags), CopyBackupCommand(flags),
+      DeleteBackupCommand(flags),  RetainCommand(flags),      ArchiveCommand(flags),
+      ResolveCommand(flags),       RangesCommand(flags),      ChangesCommand(flags),
+      BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

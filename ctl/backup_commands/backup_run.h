@@ -62,6 +62,13 @@ class BackupRun {
   // Limits uploads to --upload-limit, and cancels them on a signal.
   Result<backup::codec::RateLimiter> UploadLimiter();
 
+  // An environment variable; empty: it is not set.
+  std::string Variable(const char* name) const {
+    return session_.doors().environment(name).value_or("");
+  }
+  backup::snapshot::ArchiveTime Now() const {
+    return std::chrono::floor<std::chrono::milliseconds>(session_.clock().WallNow());
+  }
   backup::codec::Keys Keys() const { return {session_.disk(), flags_.keys}; }
 
   cli::Exit Failed(const Error& cause);
@@ -92,7 +99,8 @@ cli::Command CopyBackupCommand(const std::shared_ptr<BackupFlags>& flags);
 std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags);
 std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags);
 
-cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command RestoreKeysCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command ResolveCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command ChangesCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command BackupTopCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags);

@@ -59,7 +59,11 @@ Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFl
 Status CheckOneArchive(const std::vector<backup::archive::ArchiveLine>& lines,
                        const BackupFlags& flags) {
   std::set<std::string> folders;
-  for (const backup::archive::ArchiveLine& line : lines) folders.insert(line.folder);
+  // A re-created cluster has several folders under one name.
+  for (const backup::archive::ArchiveLine& line : lines) {
+    const std::string name = backup::snapshot::FolderAbove(line.folder);
+    folders.insert(name.empty() ? line.folder : name);
+  }
   if (folders.size() == 1) return {};
   if (folders.empty()) {
     return backup::failure::NotFound("no archive in " + flags.store.store +
@@ -82,6 +86,7 @@ nlohmann::ordered_json ChangesJson(const FoundChanges& changes) {
         {"revision", found.revision},   {"time", backup::snapshot::ToText(found.at)},
         {"timeline", found.timeline},   {"puts", found.puts},
         {"deletions", found.deletions}, {"keys", nlohmann::ordered_json::array()}};
+    one["folder"] = found.folder;
     if (found.after) one["earliestTime"] = backup::snapshot::ToText(*found.after);
     for (const ChangedKey& key : found.keys) {
       one["keys"].push_back({{"type", key.deleted ? "DELETE" : "PUT"},
@@ -160,10 +165,20 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
       {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
   if (!changes.ok()) return run.Failed(changes.error());
   const cli::Exit shown = session.Show(PrintChanges(session.style(), *changes));
+  session.out().flush();  // a pod's log has both streams
   ArchiveTime end;
   for (const backup::archive::ArchiveLine& line : contents->lines) end = std::max(end, line.end());
   ExplainSearch(session.err(), *changes, *query, end);
-  return shown;
+  const std::vector<FoundRevision>& found = changes->revisions;
+  if (const auto largest = std::ranges::max_element(found, {}, &FoundRevision::deletions);
+      largest != found.end() && largest->deletions > 0 &&
+      contents->lines.front().folder != contents->lines.back().folder) {
+    session.err() << "Several clusters have had this name; that revision is in " << largest->folder
+                  << ".\n";
+  }
+  if (const auto& skipped = changes->skipped)
+    return run.Failed(Annotate(*skipped, "the list is incomplete"));
+  return shown.code != 0 ? shown : run.Done(backup::snapshot::SuccessReport("", {}));
 }
 
 }  // namespace

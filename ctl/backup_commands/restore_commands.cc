@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <limits>
 #include <memory>
 #include <ostream>
 #include <utility>
@@ -42,22 +44,30 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   backup::objectstore::ObjectStore& store = *found->store;
-  const auto source = FindSource(run, session, *found, flags, target);
+  const auto source = FindSource(run, session, *found, target);
   if (!source.ok()) return run.Failed(source.error());
-  const auto newer = NewerDataFields(run, session, store, *source);
-  if (!newer.ok()) return run.Failed(newer.error());
+  const auto cluster = ReadTargetCluster(run, store);
+  if (!cluster.ok()) return run.Failed(cluster.error());
   const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
-  const auto verified = [&] {
+  // The HashKV at the restore point is only printed, so the operator does not wait for it.
+  const bool with_hash = source->later != nullptr && !source->later->crosses_fork() &&
+                         !target.newest &&
+                         run.Variable(backup_contract::kTargetClusterVariable).empty();
+  const auto begin = session.clock().Now();
+  auto verified = [&] {
     cli::ProgressLine progress(session, "Verifying");
-    return backup::restore::Verify(store, source->entry, session.disk(),
-                                   flags.scratch.empty() ? temporary : flags.scratch,
-                                   flags.checksum_only, Show(progress), source->later.get());
+    return backup::restore::Verify(
+        store, source->entry, session.disk(), flags.scratch.empty() ? temporary : flags.scratch,
+        flags.checksum_only, Show(progress), {source->later.get(), with_hash});
   }();
   if (!verified.ok()) return run.Failed(verified.error());
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(session.clock().Now() - begin);
   backup::snapshot::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = verified->revision;
   session.out() << "Backup " << source->Describe()
                 << " is good: " << HowVerified(*source, *verified) << "\n";
+  // The hash is that of the backup, and the report has another revision.
+  if (source->later != nullptr && !target.newest) verified->hash.reset();
   std::vector<std::pair<std::string, std::string>> more = {
       {backup_contract::kVerifiedField, verified->hash.has_value()
                                             ? backup_contract::kVerifiedByHashKv
@@ -65,14 +75,54 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
                                                              : "checksum"},
       {backup_contract::kHashField,
        verified->hash.has_value() ? std::to_string(*verified->hash) : ""}};
+  if (verified->restored) {
+    more.emplace_back(backup_contract::kRestoreSecondsField, std::to_string(seconds.count()));
+    const auto until =
+        source->later != nullptr ? source->later->FindCompleteUntil() : source->until;
+    if (until.ok() && !source->entry.plain)
+      more.emplace_back(backup_contract::kRestoredUntilField, backup::snapshot::ToText(*until));
+  }
   if (verified->content_hash) {
     more.emplace_back(backup_contract::kContentHashField, std::to_string(*verified->content_hash));
   }
   for (const auto& [what, count] : verified->same) more.emplace_back(what, std::to_string(count));
-  more.insert(more.end(), newer->begin(), newer->end());
+  for (auto& field : NewerDataFields(run, *cluster, *source)) more.push_back(std::move(field));
   if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
   return DoneWithReceipt(run, session, store,
                          backup::snapshot::SuccessReport(source->entry.location, manifest, more));
+}
+
+// Clients may have seen revisions that never reached the store, so a margin is added.
+Status StartAboveStore(const BackupRun& run, backup::objectstore::ObjectStore& store,
+                       const Source& source, const backup::archive::StoreContents& target,
+                       backup::offline::RestoreOptions& options) {
+  constexpr std::int64_t kMargin = 1'000'000'000;
+  if (run.Variable(backup_contract::kStartAboveStoreVariable) != "true") return {};
+  std::int64_t highest =
+      std::max(source.Restored().revision, backup::archive::HighestRevision(target));
+  // The restored timeline may be in another folder than its base backup.
+  std::set<std::string> folders;
+  for (const std::string& own :
+       {backup::snapshot::FolderAbove(source.entry.location), source.folder}) {
+    if (own.empty() || source.entry.plain) continue;
+    folders.insert(source.entry.manifest.cluster_name.empty() ? own
+                                                              : backup::snapshot::FolderAbove(own));
+  }
+  folders.erase(run.Variable(backup_contract::kTargetClusterVariable));
+  for (const std::string& folder : folders) {
+    const auto contents = backup::archive::ReadContents(store, folder);
+    if (!contents.ok() && contents.error().code != Code::kPermissionDenied) return contents.error();
+    if (contents.ok()) highest = std::max(highest, backup::archive::HighestRevision(*contents));
+  }
+  if (highest > std::numeric_limits<std::int64_t>::max() / 2) {
+    return backup::failure::BadArguments(
+        "the store names revision " + std::to_string(highest) +
+        ", which is too high to start above; delete the object with that number");
+  }
+  options.bump_revision = std::max<std::uint64_t>(options.bump_revision, kMargin);
+  options.mark_compacted = true;
+  options.bumped_revision_min = highest + kMargin;
+  return {};
 }
 
 cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
@@ -95,10 +145,12 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   backup::objectstore::ObjectStore& store = *found->store;
-  const auto source = FindSource(run, session, *found, flags, target);
+  const auto source = FindSource(run, session, *found, target);
   if (!source.ok()) return run.Failed(source.error());
-  const auto newer = NewerDataFields(run, session, store, *source);
-  if (!newer.ok()) return run.Failed(newer.error());
+  const auto cluster = ReadTargetCluster(run, store);
+  if (!cluster.ok()) return run.Failed(cluster.error());
+  const Status raised = StartAboveStore(run, store, *source, *cluster, options);
+  if (!raised.ok()) return run.Failed(raised.error());
   options.later = source->later.get();
   const auto result = [&] {
     cli::ProgressLine progress(session, "Restoring");
@@ -111,10 +163,14 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
                 << "\n";
   backup::snapshot::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = result->restored.revision;
-  std::vector<std::pair<std::string, std::string>> more = {
-      {"newClusterId", ToHex(result->restored.cluster.value)},
-      {"newMemberId", ToHex(result->restored.self.value)}};
-  more.insert(more.end(), newer->begin(), newer->end());
+  // A snapshot may have more revisions than its manifest says, and its last ones may have no row.
+  const std::int64_t branch = std::max(manifest.revision, result->restored.revision);
+  ReportFields more = {{backup_contract::kBranchRevisionField, std::to_string(branch)},
+                       {backup_contract::kStartRevisionField,
+                        std::to_string(std::max(branch, result->restored.revision_bumped))},
+                       {"newClusterId", ToHex(result->restored.cluster.value)},
+                       {"newMemberId", ToHex(result->restored.self.value)}};
+  for (auto& field : NewerDataFields(run, *cluster, *source)) more.push_back(std::move(field));
   if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
   return run.Done(backup::snapshot::SuccessReport(location, manifest, more));
 }
@@ -138,7 +194,8 @@ cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
       "Downloads the backup, checks its checksums and restores it into a scratch directory. Then\n"
       "looks for missing revisions, and compares the key count, HashKV, leases, users, roles and\n"
       "alarms with those of the cluster at backup time.\n"
-      "With --revision or --time, restores to that point and prints its HashKV.";
+      "With --revision or --time, restores to that point and prints its HashKV. With --newest,\n"
+      "also replays the archive to its end.";
   verify.run = [flags, target](cli::Session& s) { return VerifyBackup(s, *flags, *target); };
   return verify;
 }
@@ -161,7 +218,9 @@ cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
       "repeated; until then, the server refuses to start in that directory.\n"
       "For point-in-time recovery with --revision or --time, LOCATION may be the folder of a\n"
       "cluster's backups. The newest backup before that point is restored, and the later changes\n"
-      "are replayed from the archive.";
+      "are replayed from the archive. With --newest, the folder's newest state is restored, or "
+      "the\n"
+      "command fails and says why; see \"backup resolve\".";
   restore.run = [flags, target](cli::Session& s) { return RestoreBackup(s, *flags, *target); };
   return restore;
 }

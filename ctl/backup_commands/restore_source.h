@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "backup/restore/archive_history.h"
+#include "backup/restore/source.h"
 #include "backup/snapshot/catalog.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/second_store.h"
@@ -21,8 +21,7 @@ struct RestoreTargetFlags {
   std::int64_t revision = 0;
   std::string time{};
   std::string timeline{};
-
-  bool given() const { return revision != 0 || !time.empty(); }
+  bool newest = false;
 };
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target);
@@ -32,24 +31,21 @@ using OpenStore = std::function<Result<std::unique_ptr<backup::objectstore::Obje
 Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(const OpenStore& open,
                                                                   std::size_t segments);
 
-// Source: the data that a restore reads.
-struct Source {
-  backup::snapshot::Entry entry;
-  std::unique_ptr<backup::restore::ArchivedHistory> later;  // null: only the backup
+using backup::restore::Source;
+using ReportFields = std::vector<std::pair<std::string, std::string>>;
 
-  // The manifest for the report: that of the backup, with the restored revision and timeline.
-  backup::snapshot::Manifest Restored() const;
-  // "LOCATION and its archive up to revision 42 of ..."
-  std::string Describe() const;
-};
-
+Result<backup::archive::RestoreTarget> ParseRestoreTarget(const BackupRun& run,
+                                                          const RestoreTargetFlags& flags);
 Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStore& found,
-                          const BackupFlags& flags, const RestoreTargetFlags& wanted);
+                          const RestoreTargetFlags& wanted);
 
-// Returns the report fields that describe a restore point of the operator's target cluster that is
-// newer than `source`. Empty if no target cluster is set, or it has no newer restore point.
-Result<std::vector<std::pair<std::string, std::string>>> NewerDataFields(
-    BackupRun& run, cli::Session& session, backup::objectstore::ObjectStore& store,
-    const Source& source);
+// The contents of the operator's target cluster; empty if none is set, or it may not be listed.
+Result<backup::archive::StoreContents> ReadTargetCluster(const BackupRun& run,
+                                                         backup::objectstore::ObjectStore& store);
+// The report fields for the end of a range.
+ReportFields NewerDataFields(const backup::archive::RecoveryRange& range);
+// The same for the target cluster's newest restore point; empty if it is not newer than `source`.
+ReportFields NewerDataFields(const BackupRun& run, const backup::archive::StoreContents& target,
+                             const Source& source);
 
 }  // namespace quorate::ctl::backup_commands

@@ -269,7 +269,9 @@ const Command* FindCommand(const Command& parent, const std::string& typed) {
   int beginnings = 0;
   for (const Command& command : parent.commands) {
     if (command.name == typed) return &command;
-    if (command.no_abbreviation || !command.name.starts_with(typed)) continue;
+    const std::string& name = command.alias.empty() ? command.name : command.alias;
+    if (name == typed) return &command;
+    if (command.no_abbreviation || !name.starts_with(typed)) continue;
     found = &command;
     ++beginnings;
   }

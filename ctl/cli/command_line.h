@@ -65,6 +65,7 @@ struct Command {
   std::vector<std::string> groups{};   // headings in the help of the commands below, in order
   std::string group{};                 // the heading for this command: one of its parent's groups
   std::vector<std::string> choices{};  // first words that a shell offers; empty: names of files
+  std::string alias{};                 // an earlier name; only that one can be abbreviated
 };
 
 // "help COMMAND" prints the help of COMMAND.

@@ -49,6 +49,8 @@ quorate_slow_test(storage_faults.all python3 -B tests/storage_faults/sweep.py)
 quorate_slow_test(fuzz.long tests/fuzz/run --seconds 60)
 
 quorate_slow_test(bench.operator_memory QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test>)
+quorate_slow_test(bench.long_archive QUORATE_ARCHIVE_SECONDS=86400 $<TARGET_FILE:backup_histories_test>
+  --gtest_filter=LongArchiveTest.*)
 quorate_slow_test(bench.large_backup tests/bench/large-backup --gib 2)
 quorate_slow_test(bench.many_clients tests/bench/many_clients)
 quorate_slow_test(bench.compare_all tests/bench/compare --pairs 1 --seconds 10 --gb 0.1)

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "backup/archive/archiver.h"
+#include "backup/archive/store_query.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/restore/archive_history.h"

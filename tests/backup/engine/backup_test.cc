@@ -48,6 +48,7 @@ class BackupTest : public testing::Test {
          {"AWS_SECRET_ACCESS_KEY", secret.empty() ? MinioServer::kSecretKey : secret},
          {"TMPDIR", scratch_.path()},
          {"QUORATE_TIMELINES", timelines_},
+         {"QUORATE_MANIFESTS", R"({"kind":"List"})"},
          {"QUORATE_TARGET_CLUSTER", target_cluster_}});
   }
   void Upload(const std::string& file, const std::string& key) {
@@ -155,6 +156,21 @@ TEST_F(BackupTest, ReportsTellTheOperatorTheTimelineAndWhetherThereIsNewerData) 
   EXPECT_THAT(Report(), testing::Not(testing::HasSubstr("newer")));
   ASSERT_EQ(Backup({"moments", "ns/db"}).exit, 0);
   EXPECT_THAT(Report(), testing::HasSubstr(R"("timeline":"t1","firstRevision":23)"));
+}
+
+TEST_F(BackupTest, TheStoreHasTheManifestsAndTheNewestPointOfAnEarlierCluster) {
+  ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=u"}).exit,
+            0);
+  EXPECT_THAT(Backup({"resolve", "ns/db", "-w", "json"}).out,
+              testing::StartsWith(
+                  R"({"cluster":"ns/db","manifests":{"kind":"List"},"newestRevision":22,)"));
+  etcd_ = std::make_unique<EtcdServer>(Part("etcd"));
+  ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
+  ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=v"}).exit,
+            0);
+  EXPECT_THAT(Report(), testing::HasSubstr(R"("newerRevision":"22")"));
+  EXPECT_THAT(Backup({"restore-keys", "ns/db/u", "key1", "--newest"}).out,
+              testing::HasSubstr("1 key created"));
 }
 
 TEST_F(BackupTest, HashesStillMatchAfterACompactionAndWritesSinceThen) {

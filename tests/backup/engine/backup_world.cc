@@ -127,18 +127,20 @@ Outcome BackupWorld::Restore(const archive::RestoreTarget& target, const std::st
 
 Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std::string& location,
                                 std::unique_ptr<archive::StorePool> pool, Outcome& outcome) {
-  archive::RestorePlan plan = TRY(archive::PlanRestore(store, location, target, MakeKeyCheck()));
-  TRY(snapshot::Unlock(store, MakeKeys(), plan.backup));
-  const snapshot::Entry entry = plan.backup;
-  const auto later = TRY(restore::ArchivedHistory::Open(store, std::move(plan), target,
-                                                        options.find_key, std::move(pool)));
+  const restore::SourceOptions access{MakeKeys(), {}, [&](std::size_t) { return std::move(pool); }};
+  const restore::Source source = TRY(restore::OpenSource(store, location, target, access));
+  const auto& later = source.later;
+  outcome.revision = source.Restored().revision;
   offline::RestoreOptions restore;
   restore.data_directory = "data";
   restore.later = later.get();
-  restore.mark_compacted = later->last() % 2 == 0;  // the archive is then replayed twice
+  restore.mark_compacted = outcome.revision % 2 == 0;  // the archive is then replayed twice
   restore.bump_revision = restore.mark_compacted ? ModelCluster::kBump : 0;
   sim::Disk disk(1);
-  TRY(restore::Restore(store, entry, disk, restore, false, Ignore));
+  TRY(restore::Restore(store, source.entry, disk, restore, false, Ignore));
+  // The restored cluster's own backups must not look incomplete.
+  if (const auto defect = TRY(offline::CheckCompleteness(disk, "data/member/snap/db", {})).defect)
+    return failure::Damaged(*defect);
   const auto keep = [&](const offline::LaterRow& row) -> Result<bool> {
     const std::string key(offline::KeyOfRecord(row.record));
     outcome.state.erase(key);
@@ -146,10 +148,14 @@ Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std:
     return true;
   };
   const auto reader = TRY(server::bolt::Reader::Open(disk, "data/member/snap/db"));
-  outcome.timeline = entry.timeline;
-  outcome.revision = later->last();
-  outcome.users_changed = later->users_changed();
+  outcome.timeline = source.timeline;
+  outcome.users_changed = later != nullptr && later->users_changed();
   return offline::ForEachChange(*reader, keep);
+}
+
+backup_contract::Resolution BackupWorld::Resolve(const archive::RestoreTarget& target,
+                                                 const std::string& folder) {
+  return restore::Resolve(store, folder, target, {MakeKeys()})->resolution;
 }
 
 std::vector<archive::RecoveryRange> BackupWorld::Ranges() {

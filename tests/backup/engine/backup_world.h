@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "backup/archive/archiver.h"
+#include "backup/restore/source.h"
 #include "tests/backup/engine/memory_store.h"
 #include "tests/backup/engine/model_cluster.h"
 #include "tests/sim/clock.h"
@@ -59,7 +60,13 @@ class BackupWorld {
   // Restores like `backup restore`. pool: as for ArchivedHistory.
   Outcome Restore(const archive::RestoreTarget& target, const std::string& location = kFolder,
                   std::unique_ptr<archive::StorePool> pool = nullptr);
-  // Returns the ranges that `backup moments` lists when it is given the keys.
+  // Answers like `backup resolve`.
+  backup_contract::Resolution Resolve(const archive::RestoreTarget& target = {},
+                                      const std::string& folder = kFolder);
+  Outcome RestorePoint(const backup_contract::RestorePoint& point) {
+    return Restore({point.revision, std::nullopt, point.timeline}, point.location);
+  }
+  // Returns the ranges that `backup ranges` lists when it is given the keys.
   std::vector<archive::RecoveryRange> Ranges();
 
   sim::Clock clock;

@@ -1,5 +1,6 @@
 // Random histories of a cluster with backups and an archive. Every restore gives the cluster's
 // state at that point, or is refused for a valid reason. Every advertised point can be restored.
+// `newest` gives the newest state that the store has, or says why it cannot.
 //
 // QUORATE_HISTORIES is the number of histories, QUORATE_SEED the seed of the first.
 #include <gmock/gmock.h>
@@ -7,7 +8,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <set>
 
+#include "backup/snapshot/object_names.h"
 #include "tests/backup/engine/backup_world.h"
 #include "tests/sim/prng.h"
 
@@ -36,7 +39,7 @@ bool Covers(const archive::RecoveryRange& range, const archive::RestoreTarget& t
 class RandomHistory {
  public:
   RandomHistory(std::uint64_t seed, std::map<std::string, int>& counts)
-      : random_(seed), counts_(counts), with_operator_(random_.Chance(850)) {
+      : random_(seed), forks_(~seed), counts_(counts), with_operator_(random_.Chance(850)) {
     world_.bucket.write_once = random_.Chance(150);
     world_.options.segment_bytes = 50 + random_.Below(400);
     if (random_.Chance(500)) world_.options.keep_for = std::chrono::hours(1);
@@ -60,6 +63,10 @@ class RandomHistory {
     world_.Play(steps);
     if (with_operator_) Check({.time = written}, /*advertised=*/true);
     CheckStore();
+    CheckNewest();
+    if (!with_operator_) return;
+    BranchWithoutBaseBackup();
+    DamageOneObject();
   }
 
   const std::string& log() const { return log_; }
@@ -119,7 +126,8 @@ class RandomHistory {
     const std::uint64_t draw = random_.Below(4);
     if (draw == 0) {
       const auto& log = cluster().eras()[era].log;
-      cluster().Restore(era, std::next(log.begin(), Between(0, std::ssize(log) - 1))->first);
+      cluster().Restore(era, std::next(log.begin(), Between(0, std::ssize(log) - 1))->first,
+                        forks_.Chance(700) ? "ns/db/u/deleted" : "");
     } else if (draw == 1 && cluster().eras().size() > 1) {
       cluster().Undo(cluster().eras().size() - 2);
     } else {
@@ -217,7 +225,7 @@ class RandomHistory {
   void CheckRange(const archive::RecoveryRange& range) {
     switch (random_.Below(5)) {
       case 0:
-        return Check({.revision = range.last}, true, range.last_backup);
+        return Check({range.last, std::nullopt, range.timeline}, true, range.last_backup);
       case 1:
         return Check({Between(range.first, range.last), std::nullopt, range.timeline}, true);
       case 2:
@@ -231,6 +239,7 @@ class RandomHistory {
   // The archiver's ranges may lag a minute behind the deletion of a backup or key, and need a store
   // that answers.
   void CheckSomething() {
+    if (failures_per_mille_ == 0) CheckNewest();
     const auto& ranges = world_.progress.ranges;
     const bool fresh = world_.reported_at > store_changed_at_ + seconds(72) &&
                        world_.reported_at > cluster().current().start + seconds(72);
@@ -238,6 +247,98 @@ class RandomHistory {
       return Check(RandomPoint(), false);
     ++counts_["status ranges"];
     CheckRange(ranges->at(random_.Below(ranges->size())));
+  }
+
+  void BranchWithoutBaseBackup() {
+    for (std::uint64_t left = 1 + forks_.Below(3); left > 0; --left) {
+      world_.Play({[this] { Lose(); },
+                   [this] {
+                     Branch();
+                     world_.Announce();
+                   },
+                   [this] {
+                     if (forks_.Chance(700)) Write();
+                   },
+                   [] {}});
+      CheckNewest();
+    }
+    CheckStore();
+  }
+
+  // A restore may find the damage. From then on, nothing that needs the object is offered.
+  void DamageOneObject() {
+    std::vector<std::string*> objects;
+    for (auto& [key, bytes] : world_.bucket.objects) {
+      if (key.ends_with(".zst") || archive::ParseSegmentName(snapshot::NameIn(key)))
+        objects.push_back(&bytes);
+    }
+    objects.at(forks_.Below(objects.size()))->back() ^= 1;
+    is_damaged_ = true;
+    Log("damage");
+    for (const auto& point : world_.Resolve().points) world_.RestorePoint(point);
+    CheckNewest();
+  }
+
+  // What the bucket has of one era, judged by the objects' content and the model alone.
+  struct Stored {
+    std::set<std::int64_t> restorable;
+    std::set<std::int64_t> archived;
+  };
+  std::map<std::string, Stored> ModelOfStore() {
+    std::map<std::string, Stored> eras;
+    for (const auto& [key, bytes] : world_.bucket.objects) {
+      if (key.ends_with("/manifest.json")) {
+        const std::string location = snapshot::FolderAbove(key);
+        const auto time = snapshot::TimeInName(location).value_or(begun_);
+        eras[cluster().EraAt(time).timeline].restorable.insert(snapshot::RevisionInName(location));
+      }
+      const auto segment =
+          archive::ParseStoredSegment(world_.store, key, bytes, world_.options.find_key);
+      const auto add = [&](const archive::RevisionChanges& changes) -> Status {
+        eras[cluster().EraAt(changes.at).timeline].archived.insert(changes.revision);
+        return {};
+      };
+      if (segment.ok()) segment->ForEach(add).value();
+    }
+    const auto replay = [](Stored& era) {
+      for (const std::int64_t revision : era.archived) {
+        if (era.restorable.contains(revision - 1)) era.restorable.insert(revision);
+      }
+    };
+    replay(eras[backup_contract::kInitialTimeline]);
+    for (const backup_contract::Timeline& record : cluster().timelines()) {
+      if (eras[record.source_timeline].restorable.contains(record.branch_revision))
+        eras[record.id].restorable.insert(record.start_revision);
+      replay(eras[record.id]);
+    }
+    return eras;
+  }
+
+  void CheckNewest() {
+    const backup_contract::Resolution resolved = world_.Resolve();
+    const Outcome newest = world_.Restore({.newest = true});
+    SCOPED_TRACE(snapshot::ToText(world_.Now()) + " " + FormatResolution(resolved) +
+                 newest.message);
+    if (newest.reason.empty()) CheckData({.revision = resolved.newest_revision}, newest);
+    if (!IsAnnounced()) return;
+    ++counts_[resolved.obstacle ? "newest: " + resolved.obstacle->reason : "newest"];
+    EXPECT_EQ(newest.reason.empty(), !resolved.obstacle && !resolved.points.empty());
+    const Era& live = cluster().current();
+    for (const backup_contract::RestorePoint& point : resolved.points) {
+      const Outcome outcome = world_.RestorePoint(point);
+      ASSERT_EQ(outcome.message, "") << point.revision;
+      CheckData({.revision = point.revision}, outcome);
+      EXPECT_TRUE(point.abandoned || outcome.state == live.StateAt(point.revision));
+    }
+    const Stored stored = ModelOfStore()[live.timeline];
+    EXPECT_THAT(stored.restorable, testing::Each(testing::Le(resolved.newest_revision)));
+    EXPECT_THAT(stored.archived, testing::Each(testing::Le(resolved.newest_revision)));
+    EXPECT_LE(resolved.newest_revision, live.revision());
+    if (newest.reason.empty()) {
+      EXPECT_EQ(newest.timeline, live.timeline);
+    } else if (!key_is_lost_ && !is_damaged_) {
+      EXPECT_FALSE(stored.restorable.contains(resolved.newest_revision)) << "a needless obstacle";
+    }
   }
 
   void CheckStore() {
@@ -312,12 +413,14 @@ class RandomHistory {
 
   BackupWorld world_;
   sim::Prng random_;
+  sim::Prng forks_;  // separate, so that it does not change the steps of a seed
   std::map<std::string, int>& counts_;
   const bool with_operator_;
   const snapshot::ArchiveTime begun_ = world_.Now();
   std::uint64_t failures_per_mille_ = 0;
   snapshot::ArchiveTime store_changed_at_;
   bool key_is_lost_ = false;
+  bool is_damaged_ = false;
   std::string log_;
 };
 

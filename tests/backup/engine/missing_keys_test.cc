@@ -66,7 +66,7 @@ class MissingKeysTest : public testing::Test {
     for (const archive::RecoveryRange& range : world_.Ranges()) {
       listed.emplace_back(range.first, range.last);
     }
-    EXPECT_EQ(listed, advertised) << "`backup moments` disagrees with the archiver";
+    EXPECT_EQ(listed, advertised) << "`backup ranges` disagrees with the archiver";
     return advertised;
   }
   Revisions AdvertisedAfterRestart() {

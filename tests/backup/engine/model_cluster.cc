@@ -156,18 +156,25 @@ void ModelCluster::Compact(std::int64_t revision) {
 void ModelCluster::Recover(std::int64_t survivor_revision) {
   Era era = current();
   era.log.erase(era.log.upper_bound(std::max(survivor_revision, era.compacted)), era.log.end());
-  const std::int64_t branch = era.revision();
-  Branch(std::move(era), backup_contract::kCauseQuorumRecovery, branch);
+  Branch(std::move(era), backup_contract::kCauseQuorumRecovery, 0);
 }
 
-void ModelCluster::Restore(std::size_t era, std::int64_t revision) {
+void ModelCluster::Restore(std::size_t era, std::int64_t revision, const std::string& source) {
   Era restored = eras_.at(era);
   restored.log.erase(restored.log.upper_bound(revision), restored.log.end());
   const std::int64_t branch = restored.revision();
   restored.compacted = branch + kBump;
-  restored.log[restored.compacted] = {{}, Now()};
+  for (const Era& earlier : eras_) {
+    if (!source.empty())
+      restored.compacted = std::max(restored.compacted, earlier.revision() + 100 * kBump);
+  }
+  restored.log[restored.compacted] = {{}, Now() - std::chrono::seconds(1)};  // the start of the era
   restored.cluster = 0xc0 + eras_.size();
   Branch(std::move(restored), backup_contract::kCauseRestore, branch);
+  if (source.empty()) return;
+  timelines_.back().source = source;
+  timelines_.back().source_timeline = eras_.at(era).timeline;
+  timelines_.back().start_revision = current().revision();
 }
 
 void ModelCluster::Undo(std::size_t era) {
@@ -208,7 +215,7 @@ Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite& 
     Fill(*dynamic_cast<etcdserverpb::StatusResponse&>(response).mutable_header());
   } else if (path == etcdclient::kAuthStatus.path) {
     dynamic_cast<etcdserverpb::AuthStatusResponse&>(response).set_authrevision(auth_revision);
-  } else {
+  } else if (path != etcdclient::kUserList.path && path != etcdclient::kRoleList.path) {
     return Error{Code::kUnimplemented, "not modelled"};
   }
   return {};
@@ -217,6 +224,7 @@ Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite& 
 Result<std::unique_ptr<etcdclient::Stream>> ModelCluster::Open(
     const etcdclient::Method& method, const etcdclient::CallOptions& options) {
   if (std::string_view(method.path) != etcdclient::kWatch.path) {
+    if (before_snapshot) TRY(before_snapshot(options.endpoint));
     return std::unique_ptr<etcdclient::Stream>(
         std::make_unique<SnapshotStream>(current().Snapshot()));
   }

@@ -58,7 +58,9 @@ class ModelCluster final : public etcdclient::Client {
 
   // Each of these starts a timeline, and the cluster serves again.
   void Recover(std::int64_t survivor_revision);
-  void Restore(std::size_t era, std::int64_t revision);
+  // With the location of a `source` backup, the record has the fork, and the cluster starts above
+  // every earlier revision. Without it, both are as in release 0.3.
+  void Restore(std::size_t era, std::int64_t revision, const std::string& source = "");
   void Undo(std::size_t era);
 
   bool serving() const { return serving_; }
@@ -78,6 +80,7 @@ class ModelCluster final : public etcdclient::Client {
 
   std::string cut_off;  // this endpoint keeps its clients, but is partitioned from its peers
   std::uint64_t auth_revision = 1;
+  std::function<Status(const std::string& endpoint)> before_snapshot;
   std::function<void()> idle;  // called when a watch has nothing to send
 
  private:

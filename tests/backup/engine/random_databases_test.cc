@@ -176,6 +176,11 @@ class RandomDatabase {
                                                 seen.hash.compact_revision));
     EXPECT_EQ(hash.hash, seen.hash.hash);
     const auto content = TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db"));
+    const auto verified =
+        TRY(restore::Verify(store_, entry, disk_, "scratch", false, Ignore, {later.get(), true}));
+    EXPECT_EQ(verified.content_hash, content);
+    EXPECT_EQ(verified.later_hash,
+              offline::HashKvOfFile(disk_, "data/member/snap/db", Revision{revision})->hash);
     const auto restarted = TRY(StartRestored(disk_, "data"));
     EXPECT_EQ(restarted->Content(), seen.content);
     TRY(SaveAgain(*restarted));

@@ -2,6 +2,7 @@
 // older one.
 #include <gmock/gmock.h>
 
+#include "backup/archive/store_query.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/archive_history.h"
 #include "backup/restore/restore.h"
@@ -38,7 +39,7 @@ class StoreErrorsTest : public testing::Test {
     const auto later = restore::ArchivedHistory::Open(world_.store, plan, target, {});
     sim::Disk disk(1);
     const auto verified =
-        restore::Verify(world_.store, plan.backup, disk, "scratch", false, Ignore, later->get());
+        restore::Verify(world_.store, plan.backup, disk, "scratch", false, Ignore, {later->get()});
     return verified.ok() ? "" : failure::ReasonOf(verified.error());
   }
 

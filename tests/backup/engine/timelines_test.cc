@@ -37,6 +37,12 @@ class TimelinesTest : public testing::Test {
 
 TEST_F(TimelinesTest, ATimeAfterARecoveryNeverGivesTheLostHistory) {
   LoseTheBackedUpChanges(/*announce=*/true);
+  EXPECT_EQ(world_.Restore({.time = after_recovery_}).state, world_.cluster.current().StateAt(9));
+  EXPECT_EQ(world_.Restore({.time = after_recovery_}, lost_backup_).reason, "TimelineMismatch");
+  // Earlier releases stored no fork markers.
+  std::erase_if(world_.bucket.objects, [](const auto& object) {
+    return object.first.find("/fork-") != std::string::npos;
+  });
   const Outcome refused = world_.Restore({.time = after_recovery_});
   EXPECT_EQ(refused.reason, "BackupNotFound");
   EXPECT_THAT(refused.message, HasSubstr("no complete backup on timeline t1"));
@@ -101,6 +107,7 @@ TEST_F(TimelinesTest, TheArchiverReportsItsRangesWhileTheClusterIsDown) {
 }
 
 TEST_F(TimelinesTest, RecordsAreCopiedWithTheArchiveAndDeletedWithTheLastBackup) {
+  world_.options.manifests = "{}";
   LoseTheBackedUpChanges(/*announce=*/true);
   Bucket second_bucket;
   MemoryStore copy(second_bucket);
@@ -120,11 +127,13 @@ TEST_F(TimelinesTest, ARestoreDetectsNewerData) {
   world_.Play({[&] { base = world_.Backup(); }, [&] { world_.Write(5); }, [] {}});
   archive::RestorePoint point{"c0", "initial", 1,
                               snapshot::CreatedAt(*snapshot::Find(world_.store, base))};
-  const auto newer = archive::NewerThan(point, world_.Ranges());
+  const auto newest =
+      archive::ResolveNewest(*archive::ReadContents(world_.store, "ns/db"), world_.Now());
+  const auto newer = archive::NewerThan(point, newest);
   ASSERT_TRUE(newer);
   EXPECT_EQ(world_.Restore({.revision = newer->last}, newer->last_backup).revision, 6);
   point.revision = 6;
-  EXPECT_FALSE(archive::NewerThan(point, world_.Ranges()));
+  EXPECT_FALSE(archive::NewerThan(point, newest));
 }
 
 // The manifests were applied to a new Kubernetes, and the cluster started empty.

@@ -4,6 +4,7 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/restore/confirm_damage.h"
 #include "backup/restore/key_restore.h"
 #include "backup/snapshot/fetch.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -21,7 +22,7 @@ namespace {
 
 using backup::restore::KeyRestoreResult;
 
-struct PutBackFlags {
+struct RestoreKeysFlags {
   RestoreTargetFlags target{};
   bool prefix = false;
   bool range = false;
@@ -33,7 +34,7 @@ struct PutBackFlags {
 
 // The first word is the backup, and the others are keys.
 Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::string>& words,
-                                                        const PutBackFlags& own) {
+                                                        const RestoreKeysFlags& own) {
   if (words.size() < 2) {
     return backup::failure::BadArguments("no keys specified: list them after LOCATION");
   }
@@ -96,7 +97,8 @@ std::string DescribeResult(const KeyRestoreResult& result, bool dry_run) {
   return text;
 }
 
-cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const PutBackFlags& own) {
+cli::Exit RestoreKeys(cli::Session& session, const BackupFlags& shared,
+                      const RestoreKeysFlags& own) {
   BackupFlags flags = shared;
   if (flags.words.size() > 1) flags.words.resize(1);
   BackupRun run(session, flags);
@@ -113,13 +115,15 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
   const auto client = session.Client();
   if (!client.ok())
     return run.Failed(backup::failure::Attribute(client.error(), backup::failure::ArgumentReason));
-  const auto source = FindSource(run, session, *found, flags, own.target);
+  const auto source = FindSource(run, session, *found, own.target);
   if (!source.ok()) return run.Failed(source.error());
-  const ScratchFile snapshot(session, flags.scratch, "put-back");
+  const ScratchFile snapshot(session, flags.scratch, "restore-keys");
   const Status fetched = [&] {
     cli::ProgressLine progress(session, "Fetching");
-    return backup::snapshot::Fetch(store, source->entry, session.disk(), snapshot.path(),
-                                   Show(progress));
+    return backup::restore::ConfirmDamage(store, source->entry, [&] {
+      return backup::snapshot::Fetch(store, source->entry, session.disk(), snapshot.path(),
+                                     Show(progress));
+    });
   }();
   if (!fetched.ok()) return run.Failed(fetched.error());
   // A key that the snapshot has lost would look like one that did not exist.
@@ -148,12 +152,13 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
 
 }  // namespace
 
-cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags) {
-  auto own = std::make_shared<PutBackFlags>();
-  cli::Command put{.name = backup_contract::kPutBackCommand,
+cli::Command RestoreKeysCommand(const std::shared_ptr<BackupFlags>& flags) {
+  auto own = std::make_shared<RestoreKeysFlags>();
+  cli::Command put{.name = "restore-keys",
                    .arguments = "<location> <key>...",
                    .summary = "Restores selected keys from a backup into a running cluster",
-                   .words = &flags->words};
+                   .words = &flags->words,
+                   .alias = backup_contract::kPutBackCommand};
   put.flags = FlagsOf(own->target);
   const std::vector<cli::Flag> more = {
       {"prefix", &own->prefix, "treat the keys as prefixes"},
@@ -178,9 +183,11 @@ cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags) {
       "A key with a lease belongs to a running application. It is restored only if that lease "
       "still\n"
       "exists, and a key that has since been attached to another lease is skipped.\n\n"
-      "  quoratectl backup put-back latest /config/ --prefix --dry-run --store s3://backups/prod\n"
-      "  quoratectl backup put-back main /config/ --prefix --time 2026-12-24T02:30:00Z --store ...";
-  put.run = [flags, own](cli::Session& s) { return PutKeysBack(s, *flags, *own); };
+      "  quoratectl backup restore-keys latest /config/ --prefix --dry-run --store "
+      "s3://backups/prod\n"
+      "  quoratectl backup restore-keys main /config/ --prefix --time 2026-12-24T02:30:00Z --store "
+      "...";
+  put.run = [flags, own](cli::Session& s) { return RestoreKeys(s, *flags, *own); };
   return put;
 }
 

@@ -1,0 +1,84 @@
+#include "backup/archive/cluster_manifests.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "backup/contract/failure.h"
+#include "backup/snapshot/object_names.h"
+#include "backup/snapshot/timeline.h"
+#include "backup/snapshot/write_once.h"
+#include "foundation/base/json_nesting.h"
+#include "foundation/base/json_text.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+std::string KeyOfManifests(const std::string& folder, snapshot::ArchiveTime time) {
+  return snapshot::PrefixOf(folder) + snapshot::kManifestsFolder + "/" + snapshot::TimeText(time) +
+         ".json";
+}
+
+Result<std::set<snapshot::ArchiveTime>> ListVersions(objectstore::ObjectStore& store,
+                                                     const std::string& folder) {
+  std::set<snapshot::ArchiveTime> versions;
+  for (const auto& object :
+       TRY(store.List(snapshot::PrefixOf(folder) + snapshot::kManifestsFolder + "/"))) {
+    const std::string_view name = snapshot::NameIn(object.key);
+    const auto number = snapshot::ReadNumbers(name.substr(0, name.find('.')), 1);
+    if (!number) continue;
+    const snapshot::ArchiveTime time = snapshot::TimeOfNumber(number->front());
+    if (object.key == KeyOfManifests(folder, time)) versions.insert(time);
+  }
+  return versions;
+}
+
+Result<std::string> ReadVersion(objectstore::ObjectStore& store, const std::string& folder,
+                                snapshot::ArchiveTime version, const FindKey& find_key,
+                                bool sealed_only) {
+  const std::string key = KeyOfManifests(folder, version);
+  const std::string object = TRY(objectstore::Get(store, key, snapshot::kRecordBytesMax));
+  auto json = OpenSegment(object, KeyOfManifests("", version), find_key);
+  if (!json.ok()) return Annotate(json.error(), store.AddressOf(key));
+  if (!CheckNesting(*json).ok() || !ParseJson(*json).is_object())
+    return failure::Damaged(store.AddressOf(key) + " is not a JSON object");
+  if (sealed_only && *json == object) return codec::NotEncrypted(store.AddressOf(key));
+  return json;
+}
+
+}  // namespace
+
+Status StoreManifests(objectstore::ObjectStore& store, const std::string& folder,
+                      const std::string& json, const std::optional<codec::SealKey>& key,
+                      snapshot::ArchiveTime now) {
+  if (json.empty()) return {};
+  // The credentials may allow nothing but writing.
+  if (const auto versions = ListVersions(store, folder); versions.ok() && !versions->empty()) {
+    FindKey find_key;
+    if (key) find_key = [own = *key](const std::string&, std::string_view) { return own; };
+    const auto stored = ReadVersion(store, folder, *versions->rbegin(), find_key, key.has_value());
+    if (stored.ok() && *stored == json) return {};
+    now = std::max(now, *versions->rbegin() + std::chrono::milliseconds(1));
+  }
+  return snapshot::PutOnce(store, KeyOfManifests(folder, now),
+                           SealSegment(json, KeyOfManifests("", now), key));
+}
+
+Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store,
+                                                 const std::string& folder,
+                                                 snapshot::ArchiveTime time,
+                                                 const FindKey& find_key, bool sealed_only) {
+  const auto versions = TRY(ListVersions(store, folder));
+  if (versions.empty()) return std::optional<std::string>();
+  auto version = versions.upper_bound(time);
+  if (version != versions.begin()) --version;
+  return std::optional(TRY(ReadVersion(store, folder, *version, find_key, sealed_only)));
+}
+
+Status DeleteManifests(objectstore::ObjectStore& store, const std::string& folder) {
+  for (const snapshot::ArchiveTime version : TRY(ListVersions(store, folder)))
+    TRY(store.Delete(KeyOfManifests(folder, version)));
+  return {};
+}
+
+}  // namespace quorate::backup::archive

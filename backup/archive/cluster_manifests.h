@@ -1,0 +1,31 @@
+// Cluster manifests: the Kubernetes objects that describe a cluster, stored next to its backups.
+//
+//   <cluster's folder>/manifests/<time>.json
+//
+// Each version is written once, and is encrypted like a segment.
+//
+// Thread: one.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "backup/archive/archive_object.h"
+
+namespace quorate::backup::archive {
+
+// Does nothing if `json` is empty, or if the newest version has the same content and key.
+Status StoreManifests(objectstore::ObjectStore& store, const std::string& folder,
+                      const std::string& json, const std::optional<codec::SealKey>& key,
+                      snapshot::ArchiveTime now);
+
+// The version that was current at `time`, or else the oldest; nullopt: there is none. Errors: as
+// ReadSegment.
+Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store,
+                                                 const std::string& folder,
+                                                 snapshot::ArchiveTime time,
+                                                 const FindKey& find_key, bool sealed_only);
+
+Status DeleteManifests(objectstore::ObjectStore& store, const std::string& folder);
+
+}  // namespace quorate::backup::archive

@@ -1,0 +1,127 @@
+#include "backup/archive/fork_search.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+
+#include "backup/archive/change_stream.h"
+#include "backup/archive/store_contents.h"
+#include "backup/contract/failure.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+// These limit how long the search delays the archive.
+constexpr std::int64_t kComparedRevisionsMax = 32768;
+constexpr std::size_t kComparedSegmentsMax = 128;
+constexpr std::size_t kComparedLinesMax = 4;
+constexpr std::chrono::seconds kHistoryTimeout{5};
+
+struct ComparedRevision {
+  RevisionDigest digest;
+  bool has_put = false;
+
+  void Add(bool deleted, std::string_view record) {
+    digest.Add(deleted, record);
+    has_put = has_put || !deleted;
+  }
+};
+using ComparedHistory = std::map<std::int64_t, ComparedRevision>;
+
+Result<ComparedHistory> ReadArchivedEnd(objectstore::ObjectStore& store, const ArchiveLine& line,
+                                        std::int64_t last, const FindKey& find_key,
+                                        bool sealed_only) {
+  std::vector<StoredSegment> segments = line.segments;
+  std::erase_if(segments, [&](const StoredSegment& segment) {
+    return segment.first > last || segment.last < last - kComparedRevisionsMax;
+  });
+  ComparedHistory history;
+  const auto add = [&](const RevisionChanges& changes) -> Status {
+    if (changes.revision > last || history.contains(changes.revision)) return {};
+    for (const Change& change : changes.changes)
+      history[changes.revision].Add(change.deleted, change.record);
+    return {};
+  };
+  for (const StoredSegment& stored :
+       std::span(segments).last(std::min(segments.size(), kComparedSegmentsMax))) {
+    const auto segment = ReadSegment(store, stored.key(), find_key, sealed_only);
+    if (!segment.ok() && failure::IsTransient(segment.error())) return segment.error();
+    if (segment.ok()) TRY(segment->ForEach(add));
+  }
+  return history;
+}
+
+// Leaves out the compact revision, which may have lost changes.
+Result<ComparedHistory> ReadClusterHistory(const FollowedMember& member, const ClusterState& state,
+                                           std::int64_t first, std::int64_t last) {
+  ComparedHistory history;
+  auto watch = TRY(
+      ChangeStream::Open(member.client(), member.endpoint(), std::max<std::int64_t>(first - 1, 1)));
+  while (first <= last) {
+    const auto response = TRY(watch->Next(kHistoryTimeout));
+    if (!response) break;
+    if (response->canceled()) {
+      if (response->compact_revision() < first) break;
+      first = response->compact_revision() + 1;
+      history.clear();
+      watch = TRY(ChangeStream::Open(member.client(), member.endpoint(), first - 1));
+      continue;
+    }
+    if (response->header().cluster_id() != state.cluster) break;
+    for (const mvccpb::Event& event : response->events()) {
+      const std::int64_t revision = event.kv().mod_revision();
+      if (revision >= first)
+        history[revision].Add(event.type() == mvccpb::Event::DELETE, RecordOf(event));
+    }
+    if (!response->fragment() && history.lower_bound(last) != history.end()) return history;
+  }
+  return ComparedHistory();
+}
+
+// 0: none.
+std::int64_t LastCommonRevision(const ComparedHistory& archived, const ComparedHistory& served) {
+  std::int64_t common = 0;
+  for (const auto& [revision, changes] : archived) {
+    const auto other = served.find(revision);
+    if (other == served.end()) continue;
+    if (other->second.digest != changes.digest) break;
+    if (changes.has_put || revision == common + 1) common = revision;
+  }
+  return common;
+}
+
+}  // namespace
+
+Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
+                                             const std::string& folder,
+                                             const snapshot::Timelines& timelines,
+                                             const FollowedMember& member,
+                                             const ClusterState& state, const FindKey& find_key,
+                                             bool sealed_only) {
+  const snapshot::StoredTimeline live = snapshot::LiveTimeline(timelines, folder);
+  auto lines =
+      TRY(ListLineEnds(store, folder, state.cluster, state.revision - kComparedRevisionsMax));
+  lines.resize(std::min(lines.size(), kComparedLinesMax));
+  lines = SplitByTimeline(std::move(lines), timelines);
+  std::optional<ForkMarker> fork;
+  const auto is_marked = [&](const ArchiveLine& line) {
+    return line.timeline == live.id && !line.forks.empty() && line.last() != 0;
+  };
+  if (std::ranges::any_of(lines, is_marked)) return fork;
+  std::int64_t best = 0;
+  for (const ArchiveLine& line : lines) {
+    const std::int64_t last = std::min(line.last(), state.revision);
+    if (line.timeline == live.id || last <= best) continue;
+    const ComparedHistory archived = TRY(ReadArchivedEnd(store, line, last, find_key, sealed_only));
+    if (archived.empty()) continue;
+    const auto served =
+        ReadClusterHistory(member, state, archived.begin()->first, archived.rbegin()->first);
+    const std::int64_t common = served.ok() ? LastCommonRevision(archived, *served) : 0;
+    if (common <= best) continue;
+    best = common;
+    fork = ForkMarker{common, line.line, std::max(state.at, live.start)};
+  }
+  return fork;
+}
+
+}  // namespace quorate::backup::archive

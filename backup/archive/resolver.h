@@ -1,0 +1,56 @@
+// Resolver: tells from a store's contents which states can be restored, and which is the newest.
+//
+// The newest state is the end of the live timeline, whether it can be restored or not. If it
+// cannot, the answer has an obstacle, so older data never takes its place silently.
+//
+// Thread: pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/archive/restore_plan.h"
+
+namespace quorate::backup::archive {
+
+// RangeEnd: the last state of a recovery range.
+struct RangeEnd {
+  RecoveryRange range;
+  std::int64_t last_kept = 0;  // the last revision that the newest state is known to descend from
+
+  bool abandoned() const { return range.last > last_kept; }
+};
+
+struct NewestStates {
+  std::vector<RangeEnd> ends{};  // the least loss first
+  std::string folder{};          // of the newest state, as the next two; revision 0: unknown
+  std::string timeline{};
+  std::int64_t revision = 0;
+  std::optional<Error> obstacle{};  // why the first end is not that state
+};
+
+// `now` exposes wrong clocks (snapshot/recency.h).
+NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime now);
+
+// The plan for the end of a range.
+Result<RestorePlan> PlanForEnd(StoreContents contents, const RecoveryRange& range);
+
+// "; the nearest restore points are ...", for a target that was refused; empty: there is none.
+std::string DescribeNearest(const StoreContents& contents, const RestoreTarget& target);
+
+// RestorePoint: the state that a restore produces.
+struct RestorePoint {
+  std::string cluster_id;
+  std::string timeline;
+  std::int64_t revision = 0;
+  snapshot::ArchiveTime at;
+};
+
+// The range with the newest restorable state, if that is later than `point` and has other data.
+std::optional<RecoveryRange> NewerThan(const RestorePoint& point, const NewestStates& newest);
+
+// The highest revision of any timeline, restorable or not.
+std::int64_t HighestRevision(const StoreContents& contents);
+
+}  // namespace quorate::backup::archive

@@ -1,0 +1,199 @@
+#include "backup/archive/store_query.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include "backup/archive/segment_keys.h"
+#include "backup/contract/failure.h"
+#include "backup/snapshot/object_names.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+std::set<std::string> FoldersOf(const StoreContents& contents) {
+  std::set<std::string> folders;
+  for (const snapshot::Entry& entry : contents.entries)
+    folders.insert(snapshot::FolderAbove(entry.location));
+  for (const ArchiveLine& line : contents.lines) folders.insert(line.folder);
+  for (const snapshot::StoredTimeline& timeline : contents.timelines)
+    folders.insert(timeline.folder);
+  return folders;
+}
+
+bool HasRecord(const StoreContents& contents, const std::string& id) {
+  return std::ranges::find(contents.timelines, id, &snapshot::StoredTimeline::id) !=
+         contents.timelines.end();
+}
+
+// A record that the store lacks belongs to the folder that the cluster wrote to last.
+Status AddGivenTimelines(const std::string& folder, const QueryOptions& options,
+                         StoreContents& contents) {
+  if (options.timelines.empty()) return {};
+  std::string own = ResolveNewest(contents, options.now).folder;
+  if (own.empty())
+    own = options.uids.empty() || folder.ends_with(options.uids.back())
+              ? folder
+              : snapshot::PrefixOf(folder) + options.uids.back();
+  for (const backup_contract::Timeline& record : options.timelines) {
+    for (snapshot::StoredTimeline& stored : contents.timelines) {
+      if (stored.id != record.id || stored.record.start_revision != 0) continue;
+      stored.record = record;
+      stored.bytes = 0;
+    }
+    if (HasRecord(contents, record.id)) continue;
+    const auto start = TRY(snapshot::ParseArchiveTime(record.start));
+    contents.timelines.push_back({own, start, record.id, 0, record});
+  }
+  AssignTimelines(contents.entries, contents.timelines);
+  contents.lines = SplitByTimeline(MergeLines(std::move(contents.lines)), contents.timelines);
+  return {};
+}
+
+// Adds the folders below `folder` that the contents do not have yet, as foreign ones.
+Status AddForeign(objectstore::ObjectStore& store, const std::string& folder,
+                  StoreContents& contents) {
+  auto more = ReadContents(store, folder);
+  // The credentials need not cover other clusters.
+  if (!more.ok()) return failure::IsTransient(more.error()) ? Status(more.error()) : Status();
+  std::set<std::string> added = FoldersOf(*more);
+  for (const std::string& known : FoldersOf(contents)) added.erase(known);
+  for (snapshot::Entry& entry : more->entries) {
+    if (added.contains(snapshot::FolderAbove(entry.location)))
+      contents.entries.push_back(std::move(entry));
+  }
+  for (ArchiveLine& line : more->lines) {
+    if (added.contains(line.folder)) contents.lines.push_back(std::move(line));
+  }
+  for (snapshot::StoredTimeline& timeline : more->timelines) {
+    if (added.contains(timeline.folder)) contents.timelines.push_back(std::move(timeline));
+  }
+  contents.foreign.merge(added);
+  return {};
+}
+
+// The parent timeline is in the restored backup's folder, or in that of another UID.
+Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
+                    StoreContents& contents) {
+  std::set<std::string> listed = {folder};
+  const auto add = [&](const std::string& other) {
+    const bool known = (other + "/").starts_with(snapshot::PrefixOf(folder));
+    return known || other.empty() || !listed.insert(other).second
+               ? Status()
+               : AddForeign(store, other, contents);
+  };
+  for (std::size_t next = 0; next < contents.timelines.size();) {
+    const snapshot::StoredTimeline timeline = contents.timelines[next++];  // `add` moves them
+    const backup_contract::Timeline& record = timeline.record;
+    if (snapshot::ForkPointOf(record).empty() || !objectstore::CheckKey(record.source).ok())
+      continue;
+    const std::string source = snapshot::FolderAbove(record.source);
+    TRY(add(source));
+    if (record.source_timeline == backup_contract::kInitialTimeline ||
+        HasRecord(contents, record.source_timeline))
+      continue;
+    TRY(add(snapshot::FolderAbove(source)));
+    TRY(add(snapshot::FolderAbove(timeline.folder)));
+  }
+  return {};
+}
+
+Result<StoreContents> ReadAround(objectstore::ObjectStore& store, const std::string& folder,
+                                 const snapshot::Entry& backup, const QueryOptions& options) {
+  StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
+  contents.entries = {backup};
+  AssignTimelines(contents.entries, contents.timelines);
+  TRY(AddGivenTimelines(folder, options, contents));
+  return contents;
+}
+
+Result<RestorePlan> PlanNewestFrom(objectstore::ObjectStore& store, const snapshot::Entry& backup,
+                                   const QueryOptions& options) {
+  StoreContents contents =
+      TRY(ReadAround(store, snapshot::FolderAbove(backup.location), backup, options));
+  const snapshot::ArchiveTime created = snapshot::CreatedAt(backup);
+  RestorePlan plan{contents.entries.front(), {{}, backup.manifest.revision, created}};
+  plan.timeline = plan.backup.timeline;
+  if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
+  const NewestStates newest = ResolveNewest(contents, options.now);
+  if (!newest.ends.empty() && !newest.ends.front().abandoned())
+    plan = TRY(PlanForEnd(std::move(contents), newest.ends.front().range));
+  plan.obstacle = newest.obstacle;
+  return plan;
+}
+
+// A later timeline may belong to a cluster with another UID, name or namespace, so the search
+// widens until it has the timeline's record.
+Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& backup,
+                                   const RestoreTarget& target, const QueryOptions& options) {
+  std::string folder = snapshot::FolderAbove(backup.location);
+  const StoreContents own = TRY(ReadAround(store, folder, backup, options));
+  Result<RestorePlan> plan = ChoosePlanFromBackup(own, target);
+  bool found = target.timeline.empty() || target.timeline == backup_contract::kInitialTimeline ||
+               target.timeline == own.entries.front().timeline;
+  while (!plan.ok() && !found && !folder.empty()) {
+    folder = snapshot::FolderAbove(folder);
+    const auto contents = ReadAround(store, folder, backup, {});
+    if (!contents.ok())
+      return failure::IsTransient(contents.error()) ? contents.error() : plan.error();
+    found = HasRecord(*contents, target.timeline);
+    if (found) plan = ChoosePlanFromBackup(*contents, target);
+  }
+  return plan;
+}
+
+Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
+                                 const RestoreTarget& target, const QueryOptions& options) {
+  StoreContents contents = TRY(ReadCatalog(store, folder, options));
+  if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
+  if (!target.newest) {
+    auto plan = ChooseRestorePlan(contents, target);
+    if (plan.ok() || plan.error().code != Code::kNotFound) return plan;
+    return failure::NotFound(plan.error().message + DescribeNearest(contents, target));
+  }
+  const NewestStates newest = ResolveNewest(contents, options.now);
+  if (newest.ends.empty()) return newest.obstacle.value_or(snapshot::NoBackupBelow(store, folder));
+  const RangeEnd& best = newest.ends.front();
+  if (!newest.obstacle) return PlanForEnd(std::move(contents), best.range);
+  Error refusal = *newest.obstacle;
+  refusal.message += "; the newest restore point is " +
+                     DescribePoint(best.range.last, best.range.timeline, best.range.until) +
+                     (best.abandoned() ? ", which the cluster has abandoned" : "");
+  return refusal;
+}
+
+}  // namespace
+
+Result<StoreContents> ReadCatalog(objectstore::ObjectStore& store, const std::string& folder,
+                                  const QueryOptions& options) {
+  StoreContents contents = TRY(ReadContents(store, folder));
+  for (const std::string& other : FoldersOf(contents)) {
+    const bool own = options.uids.empty() ||
+                     std::ranges::find(options.uids, snapshot::NameIn(other)) != options.uids.end();
+    if (!own) contents.foreign.insert(other);
+  }
+  TRY(AddGivenTimelines(folder, options, contents));
+  TRY(AddAncestors(store, folder, contents));
+  if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
+  return contents;
+}
+
+Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
+                                const RestoreTarget& target, const QueryOptions& options) {
+  if (location.empty()) return PlanInFolder(store, location, target, options);
+  const auto backup = snapshot::Find(store, location);
+  if (!backup.ok()) {
+    if (backup.error().code != Code::kNotFound) return backup.error();
+    return PlanInFolder(store, location, target, options);
+  }
+  if (backup->plain && target.newest) return RestorePlan{*backup, {}};
+  if (backup->plain) {
+    return failure::BadArguments(
+        store.AddressOf(location) +
+        " is a snapshot file, which has no archive: omit --time and --revision");
+  }
+  return target.newest ? PlanNewestFrom(store, *backup, options)
+                       : PlanFromBackup(store, *backup, target, options);
+}
+
+}  // namespace quorate::backup::archive

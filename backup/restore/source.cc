@@ -1,0 +1,181 @@
+#include "backup/restore/source.h"
+
+#include <algorithm>
+
+#include "backup/contract/failure.h"
+#include "backup/restore/confirm_damage.h"
+#include "backup/snapshot/object_names.h"
+
+namespace quorate::backup::restore {
+namespace {
+
+archive::FindKey FinderOf(const codec::Keys& keys) {
+  return [keys](const std::string& name, std::string_view id) { return keys.Find(name, id); };
+}
+
+archive::QueryOptions QueryOf(const SourceOptions& options) {
+  archive::QueryOptions query = options.query;
+  query.is_usable = archive::MakeKeyCheck(FinderOf(options.keys), options.keys.sealed_only());
+  return query;
+}
+
+Status UnlockOrMark(objectstore::ObjectStore& store, const codec::Keys& keys,
+                    snapshot::Entry& entry) {
+  return ConfirmDamage(store, entry, [&] { return snapshot::Unlock(store, keys, entry); });
+}
+
+Result<Source> OpenBackup(objectstore::ObjectStore& store, const std::string& location,
+                          const codec::Keys& keys) {
+  snapshot::Entry entry = TRY(snapshot::Find(store, location));
+  if (entry.newer_is_damaged)
+    return failure::Damaged(entry.doubt + "; to use the older backup, specify " + entry.location);
+  TRY(UnlockOrMark(store, keys, entry));
+  Source source{entry, "", snapshot::CreatedAt(entry), nullptr, entry.doubt};
+  if (entry.plain) return source;
+  const std::string folder = snapshot::FolderAbove(entry.location);
+  const auto listed = snapshot::ListTimelines(store, folder);
+  if (!listed.ok() && failure::IsTransient(listed.error())) return listed.error();
+  const snapshot::Timelines timelines = listed.ok() ? *listed : snapshot::Timelines();
+  source.timeline = snapshot::TimelineOf(timelines, folder, entry.manifest.timeline, source.until);
+  const std::string live =
+      snapshot::TimelineOf(timelines, folder, source.timeline, snapshot::ArchiveTime::max());
+  if (location != entry.location && live != source.timeline) {
+    if (source.warning.empty()) source.warning = "latest is " + entry.location;
+    source.warning +=
+        "; the cluster has since moved to timeline " + live + ", which --newest restores";
+  }
+  return source;
+}
+
+// Without its record, a restore cannot find a timeline. Its fork has the same data as the parent.
+void AvoidUnstoredTimelines(const archive::StoreContents& contents,
+                            backup_contract::RestorePoint& point) {
+  for (auto timeline = contents.timelines.end(); timeline != contents.timelines.begin();) {
+    --timeline;
+    const backup_contract::Timeline& record = timeline->record;
+    if (timeline->bytes != 0 || record.id != point.timeline ||
+        record.start_revision != point.revision)
+      continue;
+    const auto base =
+        std::ranges::find(contents.entries, point.location, &snapshot::Entry::location);
+    if (base == contents.entries.end() || base->timeline == point.timeline) return;
+    point.timeline = record.source_timeline;
+    point.revision = record.branch_revision;
+  }
+}
+
+Status ResolveTarget(objectstore::ObjectStore& store, const archive::StoreContents& contents,
+                     const archive::NewestStates& newest, const archive::RestoreTarget& target,
+                     const codec::Keys& keys, Resolved& resolved) {
+  auto plan = archive::ChooseRestorePlan(contents, target);
+  if (std::optional<Error> refusal = plan.ok() ? plan->obstacle : plan.error()) {
+    if (refusal->code != Code::kAlreadyExists)
+      refusal->message += archive::DescribeNearest(contents, target);
+    return *refusal;
+  }
+  plan->backup.sealed_only = keys.sealed_only();
+  const auto history = TRY(ArchivedHistory::Open(store, *plan, target, FinderOf(keys)));
+  const snapshot::ArchiveTime until = TRY(history->FindCompleteUntil());
+  const std::int64_t revision = history->last();
+  const bool kept = std::ranges::any_of(newest.ends, [&](const archive::RangeEnd& end) {
+    return end.range.folder == plan->folder && end.range.timeline == plan->timeline &&
+           end.range.first <= revision && revision <= std::min(end.range.last, end.last_kept);
+  });
+  resolved.folder = plan->folder;
+  resolved.resolution.points = {
+      {plan->backup.location, plan->timeline, revision, snapshot::ToText(until), !kept}};
+  return {};
+}
+
+void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
+              Resolved& resolved) {
+  std::vector<backup_contract::RestorePoint>& points = resolved.resolution.points;
+  const archive::RecoveryRange* previous = nullptr;
+  for (const archive::RangeEnd& end : newest.ends) {
+    const archive::RecoveryRange& range = end.range;
+    if (points.size() == backup_contract::kRestorePointsMax) return;
+    if (!timeline.empty() && range.timeline != timeline) continue;
+    // The backups of an idle cluster all have one state.
+    if (previous != nullptr && previous->cluster_id == range.cluster_id &&
+        previous->timeline == range.timeline && previous->line == range.line &&
+        previous->last == range.last)
+      continue;
+    if (points.empty()) resolved.folder = range.folder;
+    points.push_back({range.last_backup, range.timeline, range.last, snapshot::ToText(range.until),
+                      end.abandoned()});
+    previous = &range;
+  }
+}
+
+}  // namespace
+
+Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& location,
+                          const archive::RestoreTarget& target, const SourceOptions& options) {
+  if (!target.given()) return OpenBackup(store, location, options.keys);
+  const std::string folder = snapshot::FolderContaining(location, "latest").value_or(location);
+  archive::RestorePlan plan = TRY(archive::PlanRestore(store, folder, target, QueryOf(options)));
+  TRY(UnlockOrMark(store, options.keys, plan.backup));
+  Source source{plan.backup, plan.timeline, plan.chain.until, nullptr, "", plan.folder};
+  if (target.newest) {
+    if (plan.obstacle) source.warning = "from this backup, " + plan.obstacle->message;
+    const snapshot::Manifest& manifest = plan.backup.manifest;
+    if (plan.inherited.empty() &&
+        plan.chain.last <= std::max(manifest.revision, manifest.last_revision))
+      return source;
+  }
+  std::size_t segments = plan.chain.segments.size();
+  for (const archive::InheritedChanges& changes : plan.inherited)
+    segments += changes.segments.size();
+  std::unique_ptr<archive::StorePool> pool;
+  if (options.make_pool) pool = TRY(options.make_pool(segments));
+  source.later = TRY(ArchivedHistory::Open(store, std::move(plan), target, FinderOf(options.keys),
+                                           std::move(pool)));
+  return source;
+}
+
+Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& folder,
+                         const archive::RestoreTarget& target, const SourceOptions& options) {
+  const archive::StoreContents contents =
+      TRY(archive::ReadCatalog(store, folder, QueryOf(options)));
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (entry.unreadable() && failure::IsTransient(snapshot::ErrorOf(entry)))
+      return snapshot::ErrorOf(entry);
+  }
+  const archive::NewestStates newest = archive::ResolveNewest(contents, options.query.now);
+  Resolved resolved{{.newest_revision = newest.revision}};
+  std::optional<Error> obstacle;
+  if (target.revision == 0 && !target.time) {
+    ListEnds(newest, target.timeline, resolved);
+    obstacle = newest.obstacle;
+  } else if (const Status found =
+                 ResolveTarget(store, contents, newest, target, options.keys, resolved);
+             !found.ok()) {
+    if (failure::IsTransient(found.error())) return found.error();
+    obstacle = found.error();
+  }
+  for (backup_contract::RestorePoint& point : resolved.resolution.points)
+    AvoidUnstoredTimelines(contents, point);
+  if (obstacle) resolved.resolution.obstacle = {failure::ReasonOf(*obstacle), obstacle->message};
+  return resolved;
+}
+
+snapshot::Manifest Source::Restored() const {
+  snapshot::Manifest manifest = entry.manifest;
+  if (!entry.plain) manifest.timeline = timeline;
+  if (later != nullptr) manifest.revision = later->last();
+  return manifest;
+}
+
+std::string Source::Describe() const {
+  if (later == nullptr) return entry.location;
+  std::string text =
+      entry.location + " and its archive up to revision " + std::to_string(later->last());
+  if (later->at()) text += " of " + snapshot::ToText(*later->at());
+  if (timeline != backup_contract::kInitialTimeline) text += " on timeline " + timeline;
+  if (later->users_changed()) {
+    text += " (users and roles have changed since the backup; they are restored as of the backup)";
+  }
+  return text;
+}
+
+}  // namespace quorate::backup::restore

@@ -1,0 +1,350 @@
+// The newest state of a store, across forks, damage and re-created clusters.
+#include <gmock/gmock.h>
+
+#include <sstream>
+
+#include "backup/archive/cluster_manifests.h"
+#include "backup/objectstore/directory_store.h"
+#include "backup/restore/restore.h"
+#include "backup/snapshot/object_names.h"
+#include "ctl/backup_commands/commands.h"
+#include "ctl/cli/session.h"
+#include "tests/backup/engine/backup_world.h"
+#include "tests/backup/engine/no_progress.h"
+
+namespace quorate::backup {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+
+class ResolverTest : public testing::Test {
+ protected:
+  // A backup of revision 1, and segments with 2 to 4, 5 to 7 and 8 to 10.
+  void SetUp() override {
+    base_ = world_.Backup();
+    for (int i = 0; i < 3; ++i) Archive(3);
+  }
+  void Archive(int revisions) {
+    world_.Play({[] {}, [&] { world_.Write(revisions); }, [] {}});
+  }
+  void RestoreTo(std::int64_t revision, std::size_t era = 0) {
+    world_.clock.Advance(std::chrono::seconds(4));
+    world_.cluster.Restore(era, revision, base_);
+    world_.Announce();
+  }
+  std::string& SegmentFrom(std::int64_t first) {
+    return world_.bucket.objects
+        .lower_bound("ns/db/u/archive/c0-1/" + snapshot::RevisionText(first))
+        ->second;
+  }
+  void ExpectNewestIsRestored(const std::string& folder = "ns/db") {
+    const Era& live = world_.cluster.current();
+    const backup_contract::Resolution resolved = world_.Resolve({}, folder);
+    ASSERT_FALSE(resolved.obstacle) << FormatResolution(resolved);
+    for (const Outcome& outcome :
+         {world_.Restore({.newest = true}, folder), world_.RestorePoint(resolved.points.at(0))}) {
+      EXPECT_EQ(outcome.revision, live.revision()) << outcome.message;
+      EXPECT_EQ(outcome.state, live.StateAt(live.revision()));
+    }
+  }
+  std::string Obstacle(const archive::RestoreTarget& target = {}) {
+    const auto obstacle = world_.Resolve(target, "ns/db").obstacle;
+    return obstacle ? obstacle->reason + ": " + obstacle->message : "";
+  }
+  // Runs `quoratectl backup` on a copy of the bucket, and returns its output and its report.
+  std::string Command(std::vector<std::string> words) {
+    sim::Disk disk(1);
+    objectstore::DirectoryStore store(disk, "/store");
+    for (const auto& [key, bytes] : world_.bucket.objects) store.Put(key, bytes).value();
+    std::stringstream out;
+    const auto environment = [this](const std::string& name) {
+      return variables_.contains(name) ? std::optional(variables_.at(name)) : std::nullopt;
+    };
+    ctl::cli::Session session({world_.clock,
+                               disk,
+                               out,
+                               out,
+                               out,
+                               false,
+                               {},
+                               {},
+                               environment,
+                               [](std::chrono::milliseconds) { return false; }},
+                              "quoratectl");
+    const ctl::cli::Command program{.commands = {ctl::backup_commands::BackupCommands()}};
+    words.insert(words.begin(), "backup");
+    words.insert(words.end(), {"--store=dir:///store", "--termination-log=/report"});
+    ctl::cli::ParseCommandLine(program, words)->path.back()->run(session);
+    return out.str() + io::ReadFile(disk, "/report").value();
+  }
+
+  BackupWorld world_;
+  std::string base_;
+  std::map<std::string, std::string> variables_;
+};
+
+TEST_F(ResolverTest, ANewTimelineIsRestorableFromItsFirstWriteWithoutABaseBackup) {
+  world_.Backup();  // the safety backup
+  RestoreTo(6);
+  const std::int64_t first = world_.Write(1);
+  world_.Write(2);
+  Archive(2);
+  ExpectNewestIsRestored();
+  EXPECT_EQ(world_.Restore({.revision = first}).state, world_.cluster.current().StateAt(first));
+  EXPECT_EQ(world_.Restore({.newest = true}, base_).revision, first + 4);
+  EXPECT_TRUE(world_.Resolve().points.at(1).abandoned);
+  EXPECT_FALSE(world_.Resolve({.revision = 6}).points.at(0).abandoned);
+  EXPECT_TRUE(world_.Resolve({.revision = 7}).points.at(0).abandoned);
+  EXPECT_EQ(world_.progress.needs_base_backup, true);
+  EXPECT_THAT(Command({"verify", "latest"}), HasSubstr("has since moved to timeline t1"));
+}
+
+TEST_F(ResolverTest, AForkIsRestorableBeforeTheStoreHasItsRecordOrASegment) {
+  RestoreTo(6);
+  variables_[backup_contract::kTimelinesVariable] = FormatTimelines(world_.announced);
+  EXPECT_THAT(Command({"resolve", "ns/db"}),
+              HasSubstr(R"([{"abandoned":false,"location":")" + base_ + R"(","revision":6,)"));
+  ASSERT_TRUE(snapshot::RecordTimelines(world_.store, BackupWorld::kFolder, world_.announced).ok());
+  ExpectNewestIsRestored();
+}
+
+TEST_F(ResolverTest, AForkMayBeAtAChangeThatOnlyTheSnapshotHas) {
+  world_.cluster.before_snapshot = [&](const std::string&) {
+    world_.Write(3);
+    return Status();
+  };
+  base_ = world_.Backup();
+  RestoreTo(12);
+  Archive(2);
+  ExpectNewestIsRestored();
+}
+
+TEST_F(ResolverTest, FollowsForksThroughOtherUidsAndNamespaces) {
+  RestoreTo(6);
+  world_.options.cluster_uid = "v";
+  Archive(2);
+  ExpectNewestIsRestored();
+  ExpectNewestIsRestored("ns/db/v");
+  EXPECT_THAT(Command({"changes", "ns/db"}),
+              AllOf(HasSubstr("t1, PUT"), HasSubstr("initial, PUT"), HasSubstr(R"("ok":true)")));
+  RestoreTo(world_.cluster.current().revision() - 1, 1);
+  world_.announced.erase(world_.announced.begin());
+  world_.options.name_space = "other";
+  Archive(2);
+  ExpectNewestIsRestored("other/db");
+}
+
+TEST_F(ResolverTest, AForkThatAnAdoptedClusterRecordsAgainIsNotAmbiguous) {
+  RestoreTo(6);
+  Archive(2);
+  const std::int64_t revision = world_.cluster.current().revision();
+  const snapshot::ArchiveTime time = world_.Now();
+  Archive(2);
+  world_.options.cluster_uid = "v";
+  Archive(2);
+  ExpectNewestIsRestored();
+  EXPECT_EQ(world_.Restore({.time = time}, "ns/db").revision, revision);
+  EXPECT_EQ(world_.Restore({.revision = revision}, "ns/db").message, "");
+}
+
+TEST_F(ResolverTest, FindsTheForkOfARecoveryAndOfAnUndoInTheData) {
+  const auto branch = [&](const BackupWorld::Step& step) {
+    world_.clock.Advance(std::chrono::seconds(4));
+    step();
+    world_.Announce();
+    world_.Write(5);
+    Archive(1);
+  };
+  branch([&] { world_.cluster.Recover(6); });
+  ExpectNewestIsRestored();
+  branch([&] { world_.cluster.Undo(0); });
+  ExpectNewestIsRestored();
+  branch([&] {
+    world_.cluster.Recover(12);
+    world_.cluster.Compact(12);
+  });
+  EXPECT_THAT(Obstacle(),
+              HasSubstr("BackupNotFound: the newest state, revision 18 of timeline t3"));
+  EXPECT_THAT(world_.Restore({.newest = true}).message, HasSubstr("has abandoned"));
+  EXPECT_EQ(world_.Restore({.newest = true}, base_).revision, 1);
+}
+
+TEST_F(ResolverTest, RefusesAForkWhoseRecordWasChanged) {
+  RestoreTo(6);
+  Archive(2);
+  backup_contract::Timeline record = world_.announced.back();
+  record.branch_revision = 5;
+  world_.bucket.objects.lower_bound("ns/db/u/timelines/")->second = FormatTimeline(record);
+  EXPECT_EQ(world_.Restore({.newest = true}).reason, "TimelineMismatch");
+}
+
+TEST_F(ResolverTest, RetentionKeepsWhatLeadsToAFork) {
+  world_.Backup();
+  world_.clock.Advance(std::chrono::hours(48));
+  RestoreTo(6);
+  world_.options.keep_for = std::chrono::hours(1);
+  const std::int64_t first = world_.Write(1);
+  Archive(2);
+  EXPECT_THAT(Command({"retain", "ns/db", "--keep-last=1"}), Not(HasSubstr("deleted")));
+  world_.Backup();
+  Archive(1);
+  EXPECT_EQ(world_.Restore({.revision = first}).message, "");
+  world_.clock.Advance(std::chrono::hours(2));
+  Archive(1);
+  EXPECT_EQ(world_.Restore({.revision = first}).reason, "BackupNotFound");
+}
+
+TEST_F(ResolverTest, ADamagedSegmentEndsTheRangeUntilItIsReplaced) {
+  const std::string good = SegmentFrom(5);
+  SegmentFrom(5).back() ^= 1;
+  std::vector<BackupWorld::Step> steps(25, [] {});
+  steps[1] = [&] {
+    EXPECT_THAT(world_.Restore({.newest = true}).message,
+                HasSubstr("can be restored before it is 4 of timeline initial"));
+  };
+  world_.Play(steps);
+  EXPECT_EQ(world_.progress.needs_base_backup, true);
+  EXPECT_EQ(world_.progress.ranges.value_or(std::vector<archive::RecoveryRange>()).at(0).last, 4);
+  EXPECT_EQ(world_.Resolve().points.at(0).revision, 4);
+  EXPECT_THAT(Obstacle(), HasSubstr("BackupDamaged: the newest state, revision 10"));
+  EXPECT_THAT(Obstacle({.revision = 9}), HasSubstr("nearest restore point is revision 4"));
+  EXPECT_EQ(world_.Restore({.newest = true}).reason, "BackupDamaged");
+  SegmentFrom(5) = good;
+  ExpectNewestIsRestored();
+}
+
+TEST_F(ResolverTest, ADamagedBackupIsAvoidedUntilItVerifies) {
+  const std::string newer = world_.Backup();
+  world_.bucket.write_once = true;
+  char& byte = world_.bucket.objects.at(newer + "/snapshot.db.zst").back();
+  for (int round = 0; round < 2; ++round) {
+    byte ^= 1;
+    EXPECT_EQ(world_.Restore({.newest = true}).reason, "BackupDamaged");
+    ExpectNewestIsRestored();
+    EXPECT_THAT(Command({"retain", "ns/db", "--keep-last=1"}), Not(HasSubstr("deleted")));
+    byte ^= 1;
+    sim::Disk disk(1);
+    ASSERT_TRUE(restore::Verify(world_.store, *snapshot::Find(world_.store, newer), disk, "scratch",
+                                false, Ignore)
+                    .ok());
+    EXPECT_EQ(world_.Resolve().points.at(0).location, newer);
+  }
+}
+
+TEST_F(ResolverTest, OneBadReadIsNotDamage) {
+  std::string& segment = SegmentFrom(5);
+  int flips = 2;
+  world_.bucket.fault = [&](Request request, const std::string& key) {
+    if (request == Request::kRead && &world_.bucket.objects.at(key) == &segment && flips-- > 0)
+      segment.back() ^= 1;
+    return Status();
+  };
+  EXPECT_EQ(world_.Restore({.revision = 9}, base_).message, "");
+  EXPECT_THAT(*snapshot::ListDamageMarkers(world_.store, BackupWorld::kFolder), testing::IsEmpty());
+}
+
+TEST_F(ResolverTest, TellsGarbageFromUnencryptedDataAndMissingKeysInAReadOnlyStore) {
+  world_.SetKey("k");
+  world_.allow_unencrypted = false;
+  EXPECT_THAT(Obstacle(), testing::StartsWith("NotEncrypted"));
+  world_.Backup();
+  Archive(2);
+  world_.bucket.fault = [](Request request, const std::string&) {
+    return request == Request::kPut ? Status(Error{Code::kPermissionDenied, "read-only"})
+                                    : Status();
+  };
+  ExpectNewestIsRestored();
+  SegmentFrom(11) = "12345";
+  EXPECT_EQ(world_.Restore({.newest = true}).reason, "BackupDamaged");
+  world_.SetKey("k");
+  EXPECT_THAT(Obstacle(), testing::StartsWith("KeyMissing"));
+  EXPECT_THAT(Command({"ranges"}), HasSubstr("some ranges need key \"k\""));
+  EXPECT_THAT(Command({"catalog", "--encryption-keys=none"}), HasSubstr(R"("ranges":[])"));
+}
+
+TEST_F(ResolverTest, ADamagedNewestManifestIsNeverSkippedSilently) {
+  world_.Write(1);
+  world_.bucket.objects.at(world_.Backup() + "/manifest.json") = "{";
+  EXPECT_THAT(Obstacle(), testing::StartsWith("BackupDamaged"));
+  for (const char* command : {"verify", "restore"}) {
+    EXPECT_THAT(Command({command, "latest"}),
+                AllOf(HasSubstr("BackupDamaged"), HasSubstr("specify " + base_)));
+  }
+  Archive(0);
+  ExpectNewestIsRestored();
+}
+
+TEST_F(ResolverTest, AClusterThatStartedEmptyIsAnObstacleUnlessItsUidIsGiven) {
+  snapshot::Manifest empty = snapshot::Find(world_.store, world_.Backup())->manifest;
+  empty.created = snapshot::ToText(world_.Now() + std::chrono::seconds(9));
+  empty.cluster_uid = empty.cluster_id = "e";
+  empty.revision = 1;
+  world_.bucket.objects["ns/db/e/2/manifest.json"] = snapshot::ToJson(empty);
+  world_.bucket.objects["ns/db/e/2/snapshot.db.zst"] = "x";
+  EXPECT_EQ(world_.Restore({.newest = true}, "ns/db").reason, "AmbiguousSource");
+  variables_[backup_contract::kClusterUidsVariable] = "x,u";
+  EXPECT_THAT(Command({"resolve", "ns/db"}),
+              AllOf(HasSubstr(R"("newestRevision":10)"), Not(HasSubstr("obstacle"))));
+  EXPECT_THAT(Command({"resolve", "ns/none"}), HasSubstr(R"("ok":true,"points":[])"));
+}
+
+TEST_F(ResolverTest, ARestoredClusterStartsAboveEveryRevisionInTheStore) {
+  RestoreTo(6);
+  world_.options.cluster_uid = "v";
+  Archive(2);
+  variables_[backup_contract::kStartAboveStoreVariable] = "true";
+  EXPECT_THAT(Command({"restore", base_, "--revision=3"}),
+              HasSubstr(R"("branchRevision":"3","startRevision":"1000100012")"));
+  EXPECT_THAT(
+      Command({"verify", "ns/db", "--newest"}),
+      AllOf(HasSubstr(R"("revision":100012)"), HasSubstr("restoreSeconds"),
+            HasSubstr(R"("restoredUntil":")" + world_.Resolve({}, "ns/db").points.at(0).time)));
+}
+
+TEST_F(ResolverTest, ChangedUsersNeedABaseBackupAlsoAfterARestartOfTheArchiver) {
+  for (const bool encrypted : {false, true}) {
+    if (encrypted) world_.SetKey("k");
+    world_.Backup();
+    Archive(1);
+    EXPECT_EQ(world_.progress.needs_base_backup, false);
+    ++world_.cluster.auth_revision;
+    Archive(1);
+    EXPECT_EQ(world_.progress.needs_base_backup, true);
+  }
+}
+
+TEST_F(ResolverTest, ManifestsAreStoredOncePerVersionAndKey) {
+  const auto read = [&](snapshot::ArchiveTime time) {
+    return archive::ReadManifests(world_.store, BackupWorld::kFolder, time, world_.options.find_key,
+                                  true);
+  };
+  world_.options.manifests = R"({"kind":"List"})";
+  Archive(0);
+  Archive(0);
+  world_.SetKey("k");
+  Archive(0);
+  Archive(0);
+  const auto versions = *world_.store.List("ns/db/u/manifests/");
+  ASSERT_EQ(versions.size(), 2U);
+  EXPECT_THAT(world_.bucket.objects.at(versions[1].key), Not(HasSubstr("List")));
+  EXPECT_EQ(*read(world_.Now()), world_.options.manifests);
+  EXPECT_EQ(read({}).error().reason, "NotEncrypted");
+}
+
+TEST_F(ResolverTest, ABackupTriesEachMemberOnce) {
+  std::string tried;
+  std::string healthy = "c";
+  world_.cluster.before_snapshot = [&](const std::string& endpoint) {
+    tried += endpoint;
+    return endpoint == healthy ? Status() : Error{Code::kUnavailable, "connection reset"};
+  };
+  EXPECT_NE(world_.Backup(), "");
+  healthy.clear();
+  EXPECT_EQ(world_.Backup(), "");
+  EXPECT_EQ(tried, "abcabc");
+}
+
+}  // namespace
+}  // namespace quorate::backup
