@@ -8,6 +8,7 @@
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::backup::archive {
@@ -53,9 +54,7 @@ std::optional<Heartbeat> ParseHeartbeat(std::string_view text) {
     return found->get<std::int64_t>();
   };
   const auto time = [&](const char* name) -> std::optional<snapshot::ArchiveTime> {
-    const auto found = json.find(name);
-    if (found == json.end() || !found->is_string()) return std::nullopt;
-    const auto parsed = snapshot::ParseArchiveTime(found->get<std::string>());
+    const auto parsed = snapshot::ParseArchiveTime(StringField(json, name));
     return parsed.ok() ? std::optional(*parsed) : std::nullopt;
   };
   const auto revision = number("revision");

@@ -2,31 +2,12 @@
 
 #include <algorithm>
 
+#include "foundation/base/text_codec.h"
+
 namespace quorate::backup::objectstore {
-namespace {
-
-constexpr std::string_view kHexDigits = "0123456789ABCDEF";
-
-bool Unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '.' || c == '_' || c == '~';
-}
-
-}  // namespace
 
 std::string UriEncode(std::string_view text, bool keep_slash) {
-  std::string out;
-  for (const char c : text) {
-    if (Unreserved(c) || (keep_slash && c == '/')) {
-      out += c;
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    out += '%';
-    out += kHexDigits[byte >> 4U];
-    out += kHexDigits[byte & 15U];
-  }
-  return out;
+  return PercentEncode(text, keep_slash ? "/" : "");
 }
 
 std::string CanonicalQuery(const std::map<std::string, std::string>& parameters) {

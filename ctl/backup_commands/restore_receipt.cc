@@ -5,17 +5,13 @@
 
 #include "backup/contract/contract.h"
 #include "backup/snapshot/archive_time.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::ctl::backup_commands {
 namespace {
 
 constexpr std::uint64_t kReceiptBytesMax = 4096;
-
-std::string ReceiptField(const nlohmann::json& receipt, const char* name) {
-  const auto found = receipt.find(name);
-  return found != receipt.end() && found->is_string() ? found->get<std::string>() : "";
-}
 
 Result<std::string> WarnUnlessUnavailable(cli::Session& session, const Error& error) {
   if (error.code == Code::kUnavailable || error.code == Code::kDeadlineExceeded) return error;
@@ -35,8 +31,8 @@ Result<std::string> ExchangeRestoreReceipt(cli::Session& session,
   const auto stored = backup::objectstore::Get(store, *key, kReceiptBytesMax);
   if (stored.ok()) {
     const nlohmann::json receipt = ParseJson(*stored);
-    if (ReceiptField(receipt, "uid") == *uid) return std::string();
-    const std::string time = ReceiptField(receipt, "time");
+    if (StringField(receipt, "uid") == *uid) return std::string();
+    const std::string time = StringField(receipt, "time");
     return time.empty() ? "an unknown time" : time;
   }
   if (stored.error().code != Code::kNotFound) return WarnUnlessUnavailable(session, stored.error());

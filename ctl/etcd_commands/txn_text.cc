@@ -8,6 +8,7 @@
 #include "ctl/cli/numbers.h"
 #include "ctl/output/text.h"
 #include "foundation/base/strings.h"
+#include "foundation/base/text_codec.h"
 
 namespace quorate::ctl::etcd_commands {
 namespace {
@@ -113,10 +114,10 @@ std::string ToUtf8(const std::vector<unsigned>& units) {
     const bool high = units[i] >= 0xD800 && units[i] < 0xDC00;
     const bool pair = high && i + 1 < units.size() && (units[i + 1] & 0xFC00U) == 0xDC00U;
     if (pair) {
-      output::AppendUtf8(text, 0x10000U + ((units[i] - 0xD800U) << 10U) + (units[i + 1] - 0xDC00U));
+      AppendUtf8(text, 0x10000U + ((units[i] - 0xD800U) << 10U) + (units[i + 1] - 0xDC00U));
       ++i;
     } else {
-      output::AppendUtf8(text, (units[i] & 0xF800U) == 0xD800U ? kNoCharacter : units[i]);
+      AppendUtf8(text, (units[i] & 0xF800U) == 0xD800U ? kNoCharacter : units[i]);
     }
   }
   return text;

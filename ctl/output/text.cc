@@ -6,6 +6,9 @@
 #include <cstdio>
 #include <utility>
 
+#include "foundation/base/text_codec.h"
+#include "foundation/base/utf8.h"
+
 namespace quorate::ctl::output {
 namespace {
 
@@ -28,29 +31,10 @@ struct Sequence {
 };
 
 Sequence SequenceAt(std::string_view text) {
-  const unsigned first = Byte(text[0]);
-  std::size_t length = 0;
-  unsigned point = 0;
-  if (first >= 0xC2 && first <= 0xDF) {
-    length = 2;
-    point = first & 0x1FU;
-  } else if (first >= 0xE0 && first <= 0xEF) {
-    length = 3;
-    point = first & 0x0FU;
-  } else if (first >= 0xF0 && first <= 0xF4) {
-    length = 4;
-    point = first & 0x07U;
-  } else {
-    return {};
-  }
-  if (text.size() < length) return {};
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((Byte(text[i]) & 0xC0U) != 0x80U) return {};
-    point = (point << 6U) | (Byte(text[i]) & 0x3FU);
-  }
-  const bool overlong = (length == 3 && point < 0x800) || (length == 4 && point < 0x10000);
-  const bool surrogate = point >= 0xD800 && point <= 0xDFFF;
-  if (overlong || surrogate || point > 0x10FFFF) return {};
+  const std::size_t length = CharacterLength(text);
+  if (length < 2) return {};
+  unsigned point = Byte(text[0]) & (0x7FU >> length);
+  for (std::size_t i = 1; i < length; ++i) point = (point << 6U) | (Byte(text[i]) & 0x3FU);
   return {length, point};
 }
 
@@ -215,23 +199,6 @@ std::optional<std::string> Unquote(std::string_view quoted) {
     }
   }
   return out;
-}
-
-void AppendUtf8(std::string& out, unsigned point) {
-  const auto add = [&out](unsigned byte) { out += static_cast<char>(byte); };
-  if (point < 0x80) return add(point);
-  if (point < 0x800) {
-    add(0xC0U | (point >> 6U));
-  } else {
-    if (point < 0x10000) {
-      add(0xE0U | (point >> 12U));
-    } else {
-      add(0xF0U | (point >> 18U));
-      add(0x80U | ((point >> 12U) & 0x3FU));
-    }
-    add(0x80U | ((point >> 6U) & 0x3FU));
-  }
-  add(0x80U | (point & 0x3FU));
 }
 
 std::string FormatBytes(std::uint64_t bytes) {

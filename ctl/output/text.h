@@ -17,9 +17,6 @@ std::string Quote(std::string_view text);
 // Reverses Quote; nullopt when the text is not in double quotes or has a wrong escape.
 std::optional<std::string> Unquote(std::string_view quoted);
 
-// Appends a character, given by its Unicode number.
-void AppendUtf8(std::string& out, unsigned point);
-
 // "20 kB", "2.1 GB", "512 B": powers of 1000.
 std::string FormatBytes(std::uint64_t bytes);
 

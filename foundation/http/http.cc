@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/text_codec.h"
 
 namespace quorate::http {
 namespace {
@@ -57,15 +58,7 @@ std::string_view HttpRequest::path() const {
 }
 
 std::string HttpRequest::DecodedPath() const {
-  const std::string_view encoded = path();
-  std::string decoded;
-  for (std::size_t i = 0; i < encoded.size(); ++i) {
-    const bool is_escape = encoded[i] == '%' && i + 2 < encoded.size();
-    const auto byte = is_escape ? ParseHex(encoded.substr(i + 1, 2)) : std::nullopt;
-    decoded += byte ? static_cast<char>(*byte) : encoded[i];
-    if (byte) i += 2;
-  }
-  return decoded;
+  return PercentDecode(path());
 }
 
 std::string_view HttpRequest::query() const {

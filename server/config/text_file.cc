@@ -4,40 +4,11 @@
 #include <array>
 #include <cstdint>
 
+#include "foundation/base/text_codec.h"
+#include "foundation/base/utf8.h"
+
 namespace quorate::server::config {
 namespace {
-
-void AppendUtf8(std::string& out, std::uint32_t point) {
-  if (point < 0x80) {
-    out += static_cast<char>(point);
-    return;
-  }
-  const std::size_t more = point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
-  constexpr std::array<std::uint32_t, 4> kLead = {0, 0xc0, 0xe0, 0xf0};
-  out += static_cast<char>(kLead[more] | (point >> (6 * more)));
-  for (std::size_t left = more; left > 0; --left) {
-    out += static_cast<char>(0x80U | ((point >> (6 * (left - 1))) & 0x3fU));
-  }
-}
-
-// The length of the first character of the text; 0 when it is not UTF-8.
-std::size_t CharacterAt(std::string_view text) {
-  const auto byte = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned lead = byte(0);
-  if (lead < 0x80) return 1;
-  const std::size_t size = lead >= 0xc2 && lead < 0xe0   ? 2
-                           : lead >= 0xe0 && lead < 0xf0 ? 3
-                           : lead >= 0xf0 && lead < 0xf5 ? 4
-                                                         : 0;
-  if (size == 0 || text.size() < size) return 0;
-  for (std::size_t i = 1; i < size; ++i) {
-    if ((byte(i) & 0xc0U) != 0x80) return 0;
-  }
-  const bool overlong = (lead == 0xe0 && byte(1) < 0xa0) || (lead == 0xf0 && byte(1) < 0x90);
-  const bool surrogate = lead == 0xed && byte(1) >= 0xa0;
-  const bool beyond = lead == 0xf4 && byte(1) >= 0x90;
-  return overlong || surrogate || beyond ? 0 : size;
-}
 
 std::string HexByte(char byte) {
   constexpr std::string_view kDigits = "0123456789abcdef";
@@ -123,7 +94,7 @@ std::string WithUnixLineEnds(std::string_view text) {
 
 std::string EncodingErrorOf(std::string_view value) {
   for (std::size_t at = 0; at < value.size();) {
-    const std::size_t size = CharacterAt(value.substr(at));
+    const std::size_t size = CharacterLength(value.substr(at));
     if (size == 0) {
       return "byte " + HexByte(value[at]) + " is not UTF-8; the text seems to be in " +
              GuessEncoding(value) + ": write it in UTF-8";

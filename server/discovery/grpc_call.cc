@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/text_codec.h"
 #include "foundation/net/connection.h"
 
 namespace quorate::server::discovery {
@@ -39,17 +40,6 @@ std::string Framed(const std::string& message) {
     framed[4 - i] = static_cast<char>((message.size() >> (8 * i)) & 0xffU);
   }
   return framed + message;
-}
-
-std::string PercentDecode(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool encoded = text[i] == '%' && text.size() - i > 2;
-    const auto byte = encoded ? ParseHex(text.substr(i + 1, 2)) : std::nullopt;
-    decoded += byte ? static_cast<char>(*byte) : text[i];
-    if (byte) i += 2;
-  }
-  return decoded;
 }
 
 }  // namespace

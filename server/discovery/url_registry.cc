@@ -8,9 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/log.h"
+#include "foundation/base/text_codec.h"
 #include "foundation/http/http_client.h"
 #include "foundation/net/endpoint.h"
 #include "foundation/tls/tls.h"
@@ -45,30 +47,6 @@ Result<Location> ParseLocation(const std::string& url) {
   return location;
 }
 
-// As browsers encode the fields of a form.
-std::string FormEncoded(std::string_view text) {
-  constexpr std::string_view kHexDigits = "0123456789ABCDEF";
-  constexpr std::string_view kPlain = "-_.~";
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    if (letter || kPlain.find(c) != std::string_view::npos) {
-      encoded += c;
-    } else {
-      encoded += '%';
-      encoded += kHexDigits[byte >> 4U];
-      encoded += kHexDigits[byte & 0xfU];
-    }
-  }
-  return encoded;
-}
-
-std::string TextField(const nlohmann::json& object, const char* name) {
-  const auto field = object.find(name);
-  return field != object.end() && field->is_string() ? field->get<std::string>() : "";
-}
-
 std::uint64_t NumberField(const nlohmann::json& object, const char* name) {
   const auto field = object.find(name);
   return field != object.end() && field->is_number_unsigned() ? field->get<std::uint64_t>() : 0;
@@ -91,7 +69,7 @@ class UrlRegistry final : public Registry {
     const auto node = Ask("GET", "/_config/size", "");
     if (!node.ok() && node.error().code == Code::kNotFound) return std::optional<std::string>();
     if (!node.ok()) return node.error();
-    return std::optional<std::string>(TextField(*node, "value"));
+    return std::optional<std::string>(StringField(*node, "value"));
   }
 
   Result<std::vector<Member>> Members() override {
@@ -101,10 +79,10 @@ class UrlRegistry final : public Registry {
     if (nodes != folder.end() && nodes->is_array()) {
       for (const auto& node : *nodes) {
         if (!node.is_object()) continue;
-        const std::string key = TextField(node, "key");
+        const std::string key = StringField(node, "key");
         const std::string id = key.substr(key.rfind('/') + 1);
         if (id == "_config") continue;
-        found.push_back({NumberField(node, "createdIndex"), {id, TextField(node, "value")}});
+        found.push_back({NumberField(node, "createdIndex"), {id, StringField(node, "value")}});
       }
     }
     std::stable_sort(found.begin(), found.end(),
@@ -117,7 +95,7 @@ class UrlRegistry final : public Registry {
 
   Status Register(const Member& member) override {
     const auto created =
-        Ask("PUT", "/" + member.id + "?prevExist=false", "value=" + FormEncoded(member.urls));
+        Ask("PUT", "/" + member.id + "?prevExist=false", "value=" + PercentEncode(member.urls));
     if (!created.ok()) return created.error();
     return {};
   }
@@ -140,12 +118,12 @@ class UrlRegistry final : public Registry {
       case 0:
         return NoRegistry(answer.status);
       case kKeyNotFound:
-        return Error{Code::kNotFound, TextField(json, "message")};
+        return Error{Code::kNotFound, StringField(json, "message")};
       case kNodeExists:
         return Error{Code::kAlreadyExists, "discovery: found duplicate id"};
       default:
         return Error{Code::kUnknown,
-                     TextField(json, "message") + " (" + TextField(json, "cause") + ")"};
+                     StringField(json, "message") + " (" + StringField(json, "cause") + ")"};
     }
   }
 

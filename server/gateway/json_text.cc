@@ -1,5 +1,6 @@
 #include "server/gateway/json_text.h"
 
+#include "foundation/base/text_codec.h"
 #include "foundation/base/utf8.h"
 
 namespace quorate::server::gateway {
@@ -46,20 +47,7 @@ void AppendJsonText(std::string& out, std::string_view text) {
 }
 
 void AppendCharacter(std::string& out, std::uint32_t point) {
-  const auto append = [&out](std::uint32_t byte) { out += static_cast<char>(byte); };
-  const auto append_rest = [&](unsigned shift) { append(0x80U | ((point >> shift) & 0x3fU)); };
-  if (point < 0x80) return append(point);
-  if (point < 0x800) {
-    append(0xc0U | (point >> 6U));
-  } else if (point < 0x10000) {
-    append(0xe0U | (point >> 12U));
-    append_rest(6);
-  } else {
-    append(0xf0U | (point >> 18U));
-    append_rest(12);
-    append_rest(6);
-  }
-  append_rest(0);
+  AppendUtf8(out, point);
 }
 
 }  // namespace quorate::server::gateway

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 
@@ -31,11 +32,6 @@ Result<std::int64_t> ReadNumber(const Message& object, const char* name) {
   if (found == object.end()) return std::int64_t{0};
   if (!found->is_number_integer()) return Malformed();
   return found->get<std::int64_t>();
-}
-
-std::string ReadText(const Message& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
 bool ReadFlag(const Message& object, const char* name) {
@@ -102,9 +98,9 @@ Result<DivergenceVerdict> ParseDivergenceVerdict(std::string_view json) {
   if (!object.contains("at")) return Malformed();
   DivergenceVerdict accusation;
   accusation.at = TRY(ReadNumber(object, "at"));
-  accusation.hash_kv = ReadText(object, "kind") == "hashKV";
-  accusation.hash = ParseHex(ReadText(object, "hash")).value_or(0);
-  accusation.majority = ParseHex(ReadText(object, "majority")).value_or(0);
+  accusation.hash_kv = StringField(object, "kind") == "hashKV";
+  accusation.hash = ParseHex(StringField(object, "hash")).value_or(0);
+  accusation.majority = ParseHex(StringField(object, "majority")).value_or(0);
   return accusation;
 }
 

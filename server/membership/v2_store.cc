@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 
@@ -70,9 +71,7 @@ const nlohmann::json& ChildrenOf(const nlohmann::json& node) {
 }
 
 std::string FileValue(const nlohmann::json& directory, const char* name) {
-  const nlohmann::json& file = ObjectAt(ChildrenOf(directory), name);
-  const auto value = file.find("Value");
-  return value != file.end() && value->is_string() ? value->get<std::string>() : "";
+  return StringField(ObjectAt(ChildrenOf(directory), name), "Value");
 }
 
 // Keys are below /1. The directories of users and roles below /2 stay when they become empty.

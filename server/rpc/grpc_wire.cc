@@ -1,5 +1,7 @@
 #include "server/rpc/grpc_wire.h"
 
+#include "foundation/base/text_codec.h"
+
 namespace quorate::server::rpc {
 
 std::optional<std::chrono::nanoseconds> ParseTimeout(std::string_view text) {
@@ -38,20 +40,7 @@ std::optional<std::chrono::nanoseconds> ParseTimeout(std::string_view text) {
 }
 
 std::string PercentEncode(std::string_view text) {
-  static constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string encoded;
-  encoded.reserve(text.size());
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte <= 0x7e && c != '%') {
-      encoded += c;
-    } else {
-      encoded += '%';
-      encoded += kHex[byte >> 4U];
-      encoded += kHex[byte & 0xfU];
-    }
-  }
-  return encoded;
+  return quorate::PercentEncode(text, R"( !"#$&'()*+,/:;<=>?@[\]^`{|})");
 }
 
 std::array<char, kPrefixBytes> MakePrefix(std::size_t message_bytes) {
