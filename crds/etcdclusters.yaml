@@ -82,6 +82,7 @@ spec:
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap)
                 || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
+                || (has(self.spec.bootstrap.restore.newest) && self.spec.bootstrap.restore.newest)
               message: >-
                 bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore to restore this
                 cluster from a backup

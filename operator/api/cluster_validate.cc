@@ -238,7 +238,9 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
       "you need");
   const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
   const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
-  check.That(!is.restore || is.restore == was.restore, "spec.bootstrap",
+  // The newest state is the one that the cluster has, so nobody can expect that edit to restore it.
+  check.That(!is.restore || is.restore == was.restore || is.restore->newest.value_or(false),
+             "spec.bootstrap",
              "bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore "
              "to restore this cluster from a backup");
   check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",

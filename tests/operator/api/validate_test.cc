@@ -422,5 +422,15 @@ TEST(ValidateTest, LabelsAndAnnotationsAreTakenAsKubernetesTakesThem) {
               IsEmpty());
 }
 
+TEST(ValidateTest, AFormedClusterAcceptsOnlyTheNewestStateAsItsNewSource) {
+  EtcdCluster formed;
+  formed.status.cluster_id = "cafe";
+  EtcdCluster edited = formed;
+  edited.spec.bootstrap.emplace().restore = {.store_ref = LocalRef{"s"}, .path = "db/a"};
+  EXPECT_NE(Describe(ValidateChange(formed, edited)), "");
+  edited.spec.bootstrap->restore->newest = true;
+  EXPECT_EQ(Describe(ValidateChange(formed, edited)), "");
+}
+
 }  // namespace
 }  // namespace quorate::op::api
