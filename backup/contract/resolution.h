@@ -34,6 +34,8 @@ inline constexpr const char* kManifestsVariable = "QUORATE_MANIFESTS";
 // the revision after the bump.
 inline constexpr const char* kBranchRevisionField = "branchRevision";
 inline constexpr const char* kStartRevisionField = "startRevision";
+// Of `restore` and `verify`: the timeline of kNewerRevisionField.
+inline constexpr const char* kNewerTimelineField = "newerTimeline";
 // Of `verify`: the time up to which the restored state has every write, and how long the download
 // and the restore took.
 inline constexpr const char* kRestoredUntilField = "restoredUntil";

@@ -5,6 +5,7 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/contract/resolution.h"
 
 namespace quorate::ctl::backup_commands {
 namespace {
@@ -79,6 +80,7 @@ Result<backup::archive::StoreContents> ReadTargetCluster(const BackupRun& run,
 ReportFields NewerDataFields(const backup::archive::RecoveryRange& range) {
   return {{backup_contract::kNewerLocationField, range.last_backup},
           {backup_contract::kNewerRevisionField, std::to_string(range.last)},
+          {backup_contract::kNewerTimelineField, range.timeline},
           {backup_contract::kNewerTimeField, backup::snapshot::ToText(range.until)},
           {"newerTimeline", range.timeline}};
 }

@@ -83,10 +83,11 @@ model::AnnotationChanges RecordRestoredBackup(const Context& context, model::His
   if (context.observed.identity.newer_backup) {
     const api::RestoreSpec& newer = *context.observed.identity.newer_backup;
     const bool is_copy = !pod.restored_copy.empty() && !source.copy_store.empty();
-    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(
-        kube::Json{{"storeRef", {{"name", is_copy ? source.copy_store : source.store_name}}},
-                   {"path", newer.path},
-                   {"revision", newer.revision}});
+    kube::Json spec = {{"storeRef", {{"name", is_copy ? source.copy_store : source.store_name}}},
+                       {"path", newer.path},
+                       {"revision", newer.revision}};
+    if (!newer.timeline.empty()) spec["timeline"] = newer.timeline;
+    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(spec);
   }
   return changes;
 }

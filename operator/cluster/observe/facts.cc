@@ -268,6 +268,8 @@ std::optional<api::RestoreSpec> NewerBackupReportedBy(const Json& pod) {
   const std::string revision =
       kube::Text(report, std::string("/") + backup_contract::kNewerRevisionField);
   newer.revision = std::strtoll(revision.c_str(), nullptr, 10);
+  newer.timeline =
+      kube::Text(report, backup_contract::Pointer(backup_contract::kNewerTimelineField));
   return newer;
 }
 
