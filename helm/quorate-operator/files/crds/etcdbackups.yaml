@@ -281,7 +281,7 @@ spec:
                       title: VerificationPhase
                       type: string
                       description: >-
-                        Passed means that the backup is verified, and Failed that it is damaged or missing. Pending
+                        Passed means that the backup is verified, and Failed that it cannot be restored. Pending
                         means that no attempt has run to completion yet, which says nothing about the backup; the
                         verification is retried.
                       enum:
@@ -326,6 +326,14 @@ spec:
                         Hash of the restored keys. When this backup is restored, the first member must have the same
                         hash before it serves.
                       maxLength: 32
+                    restoredUntil:
+                      type: string
+                      format: date-time
+                      description: The last test restore had every write up to this time.
+                    restoreSeconds:
+                      type: integer
+                      format: int64
+                      description: How long its download and restore took, rounded up.
                 copy:  # cpp: optional
                   title: CopyStatus
                   type: object
@@ -358,6 +366,85 @@ spec:
                       type: string
                       description: A description of the last failure.
                       maxLength: 4096
+                storedWith:  # cpp: optional
+                  title: StoreSettings
+                  type: object
+                  description: The settings of the store when the backup was taken. Unset before version 0.4.0.
+                  properties:
+                    address:
+                      type: string
+                      description: The bucket or volume, with the prefix.
+                      maxLength: 2048
+                    key:
+                      type: string
+                      description: Name of the encryption key. Unset without encryption.
+                      maxLength: 253
+                    keyFingerprint:
+                      type: string
+                      description: A digest of that key. Unset if the operator cannot read it.
+                      maxLength: 64
+                obstacle:  # cpp: optional
+                  title: BackupObstacle
+                  type: object
+                  description: Why the backup cannot be restored with the current settings and keys of its store.
+                  properties:
+                    reason:
+                      type: string
+                      description: StoreMoved, KeyMissing or NotEncrypted.
+                      maxLength: 64
+                    message:
+                      type: string
+                      description: What has changed, and what to do.
+                      maxLength: 4096
+                damageReportedTime:
+                  type: string
+                  format: date-time
+                  description: >-
+                    When an EtcdRestore from this backup last failed because of damage. The backup then gets a test
+                    restore, whatever spec.verify says.
+                renewal:  # cpp: optional
+                  title: RenewalStatus
+                  type: object
+                  description: The latest repetition of the test restore, which also replays the archive.
+                  properties:
+                    phase:
+                      title: BackupPhase
+                      type: string
+                      description: >-
+                        Pending means that it could not run and is retried, and Failed that the data cannot be restored.
+                      enum:
+                        - Pending
+                        - Running
+                        - Completed
+                        - Failed
+                    attempt:
+                      type: integer
+                      format: int32
+                      description: Number of the current attempt, starting at 1.
+                    time:
+                      type: string
+                      format: date-time
+                      description: When the last attempt ended.
+                    reason:
+                      type: string
+                      description: Reason for the last failure, in CamelCase.
+                      maxLength: 64
+                    message:
+                      type: string
+                      description: A description of the last failure.
+                      maxLength: 4096
+                    archiveProblem:
+                      type: string
+                      description: Why the archive cannot be replayed. Set until a repetition passes.
+                      maxLength: 4096
+                earlierClusterRevision:
+                  type: integer
+                  format: int64
+                  description: The newest restorable revision of the cluster of earlierClusterBackup.
+                earlierClusterTime:
+                  type: string
+                  format: date-time
+                  description: The time of that revision.
                 conditions:
                   type: array
                   description: >-

@@ -218,6 +218,13 @@ spec:
                       minimum: 1
                       maximum: 1000
                       default: 7
+                    renewAfter:
+                      type: string
+                      description: >-
+                        With mode Restore, the test restore of the newest verified backup and of the archive is repeated
+                        after this time, but at most once a minute. Defaults to 24h; 0s turns it off.
+                      pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                      maxLength: 32
                 retention:
                   title: RetentionSpec
                   type: object

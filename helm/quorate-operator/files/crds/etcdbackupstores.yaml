@@ -563,6 +563,37 @@ spec:
                         format: date-time
                         description: >-
                           When the key disappeared from the Secret. Unset for the key that encrypts new backups.
+                query:  # cpp: optional
+                  title: StoreQueryStatus
+                  type: object
+                  description: Set while the operator refuses the request in the annotation quorate.dev/list.
+                  properties:
+                    id:
+                      type: string
+                      description: The value of that annotation.
+                      maxLength: 253
+                    refusal:
+                      type: string
+                      description: Why no pod answers the request.
+                      maxLength: 4096
+                firstSettings:  # cpp: optional
+                  title: StoreSettings
+                  type: object
+                  description: >-
+                    The settings that the operator first saw. They are assumed for backups without status.storedWith.
+                  properties:
+                    address:
+                      type: string
+                      description: The bucket or volume, with the prefix.
+                      maxLength: 2048
+                    key:
+                      type: string
+                      description: Name of the encryption key. Unset without encryption.
+                      maxLength: 253
+                    keyFingerprint:
+                      type: string
+                      description: A digest of that key. Unset if the operator cannot read it.
+                      maxLength: 64
                 conditions:
                   type: array
                   description: >-

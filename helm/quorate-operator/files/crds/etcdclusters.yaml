@@ -82,6 +82,7 @@ spec:
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap)
                 || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
+                || (has(self.spec.bootstrap.restore.newest) && self.spec.bootstrap.restore.newest)
               message: >-
                 bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore to restore this
                 cluster from a backup
@@ -1147,6 +1148,10 @@ spec:
                           message: bootstrap.restore.path and storeRef require each other; set both or neither
                         - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
                           message: bootstrap.restore.time and revision are mutually exclusive; remove one
+                        - rule: >-
+                            !has(self.newest) || !self.newest ||
+                            (!has(self.time) && (!has(self.revision) || self.revision == 0))
+                          message: bootstrap.restore.newest excludes time and revision; remove one
                       properties:
                         backupRef:
                           title: LocalRef
@@ -1177,8 +1182,8 @@ spec:
                         path:
                           type: string
                           description: >-
-                            With storeRef, the path of the backup relative to the store's prefix. With time or revision,
-                            it can also be the directory that holds all backups of a cluster.
+                            With storeRef, the path of the backup relative to the store's prefix. With newest, time or
+                            revision, it can also be the directory that holds all backups of a cluster.
                           maxLength: 512
                           minLength: 1
                         time:  # cpp: type=PreciseTime
@@ -1197,6 +1202,16 @@ spec:
                             backup contains.
                           minimum: 0
                           default: 0
+                        newest:
+                          type: boolean
+                          description: >-
+                            Restores the newest state, including the archive. With the directory NAMESPACE/NAME as path,
+                            the restore fails if the store has newer data that it cannot read.
+                        timeline:
+                          type: string
+                          description: The timeline of revision, if several have it.
+                          maxLength: 63
+                          pattern: ^[a-z0-9-]+$
                     adopt:
                       type: boolean
                       description: >-
@@ -1309,8 +1324,8 @@ spec:
                       type: string
                       description: >-
                         Disaster recovery after all members have permanently lost their data. Manual waits for you to
-                        choose a backup; the status lists them. Auto restores the newest verified backup, once. "Off" is
-                        the same as Manual and must be quoted.
+                        approve one of status.choices. Auto restores the newest state after a test restore, once, if the
+                        cluster has a verified backup. "Off" is the same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
@@ -1716,6 +1731,82 @@ spec:
                       type: string
                       format: date-time
                       description: When the operation started.
+                choices:
+                  type: array
+                  description: The plans that wait for approval, the one that loses the least data first.
+                  maxItems: 16
+                  items:
+                    title: Choice
+                    type: object
+                    description: A plan that the user can approve.
+                    properties:
+                      id:
+                        type: string
+                        description: >-
+                          To approve the plan, set the annotation quorate.dev/approve to this value. It changes when the
+                          plan does.
+                        maxLength: 64
+                      action:
+                        title: ChoiceAction
+                        type: string
+                        description: >-
+                          Restore reads a backup store, Undo goes back to the volumes from before the last restore,
+                          Recover continues from one member, UndoRecovery goes back to the members that a recovery left
+                          behind, and Update applies a change of the spec.
+                        enum:
+                          - Restore
+                          - Undo
+                          - Recover
+                          - UndoRecovery
+                          - Update
+                      description:
+                        type: string
+                        description: What the plan changes.
+                        maxLength: 8192
+                      warning:
+                        type: string
+                        description: What to consider before approving it, such as newer data that cannot be read.
+                        maxLength: 4096
+                      member:
+                        type: string
+                        description: The member that a recovery continues from.
+                        maxLength: 253
+                      store:
+                        type: string
+                        description: The EtcdBackupStore that a restore reads.
+                        maxLength: 253
+                      path:
+                        type: string
+                        description: The base backup, relative to the store's prefix.
+                        maxLength: 1024
+                      timeline:
+                        type: string
+                        description: The timeline of the revision.
+                        maxLength: 63
+                      revision:
+                        type: integer
+                        format: int64
+                        description: The last revision that is kept; 0 if it is not known.
+                      time:  # cpp: type=PreciseTime
+                        type: string
+                        format: date-time
+                        description: The resulting state has every write up to this time.
+                      discardedRevisions:  # cpp: optional
+                        type: integer
+                        format: int64
+                        description: >-
+                          How many revisions the plan discards, of those that a member or a backup store still knows.
+                          Unset if they cannot be counted.
+                      undoable:
+                        type: boolean
+                        description: Whether the cluster can go back afterwards.
+                history:
+                  type: object
+                  description: >-
+                    The operator's record of the cluster's timelines, restores and recoveries. Its field version names
+                    the format. Unset if the cluster has had none of them.
+                  x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-map-type: atomic
                 plan:
                   title: PlanStatus
                   type: object
@@ -1781,6 +1872,8 @@ spec:
                         - Backup
                         - StepRefused
                         - StepFailed
+                        - HistoryUnreadable
+                        - RestoreFailed
                     next:
                       type: string
                       description: A description of the steps that follow.
@@ -1984,6 +2077,30 @@ spec:
                       type: string
                       format: date-time
                       description: The latest time that the copy of the archive in the second store covers.
+                    accounts:
+                      type: string
+                      description: >-
+                        A copy of the annotation quorate.dev/accounts, which keeps a restore from bringing back deleted
+                        users and roles.
+                      maxLength: 32768
+                    verifiedUntil:
+                      type: string
+                      format: date-time
+                      description: The last test restore had every write up to this time.
+                    restoreSeconds:
+                      type: integer
+                      format: int64
+                      description: How long its download and restore took, rounded up.
+                    newestRestorableTime:
+                      type: string
+                      format: date-time
+                      description: >-
+                        Every write up to this time can be restored, from the archive or from the newest usable backup.
+                    archiveCurrent:
+                      type: boolean
+                      description: >-
+                        Whether the archive is keeping up with the cluster. The times and the revision of the archive in
+                        this status are then refreshed only every ten minutes.
                 fullStore:
                   title: FullStoreStatus
                   type: object
@@ -2061,14 +2178,13 @@ spec:
                     awaitedApproval:
                       type: string
                       description: >-
-                        While an update waits for approval, the value of the annotation quorate.dev/update that approves
-                        it.
+                        While an update waits for approval, its ID in status.choices.
                       maxLength: 64
                     expiredApproval:
                       type: string
                       description: >-
-                        The value of the annotation quorate.dev/update, if the spec has changed since it was set. That
-                        approval is no longer valid.
+                        The approvals in the annotations that are no longer valid, because the spec has changed since
+                        they were set.
                       maxLength: 64
                     pendingBackup:
                       type: string

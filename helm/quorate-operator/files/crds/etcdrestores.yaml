@@ -112,6 +112,10 @@ spec:
                       message: source.path and storeRef require each other; set both or neither
                     - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
                       message: source.time and revision are mutually exclusive; remove one
+                    - rule: >-
+                        !has(self.newest) || !self.newest ||
+                        (!has(self.time) && (!has(self.revision) || self.revision == 0))
+                      message: source.newest excludes time and revision; remove one
                   properties:
                     backupRef:  # cpp: unchecked
                       title: LocalRef
@@ -142,8 +146,8 @@ spec:
                     path:
                       type: string
                       description: >-
-                        With storeRef, the path of the backup relative to the store's prefix. With time or revision, it
-                        can also be the directory that holds all backups of a cluster.
+                        With storeRef, the path of the backup relative to the store's prefix. With newest, time or
+                        revision, it can also be the directory that holds all backups of a cluster.
                       maxLength: 512
                       minLength: 1
                     time:  # cpp: type=PreciseTime
@@ -162,6 +166,16 @@ spec:
                         contains.
                       minimum: 0
                       default: 0
+                    newest:
+                      type: boolean
+                      description: >-
+                        Restores the newest state, including the archive. With the directory NAMESPACE/NAME as path, the
+                        restore fails if the store has newer data that it cannot read.
+                    timeline:
+                      type: string
+                      description: The timeline of revision, if several have it.
+                      maxLength: 63
+                      pattern: ^[a-z0-9-]+$
                 undo:
                   type: boolean
                   description: >-
@@ -311,6 +325,10 @@ spec:
                     A description of the state that will be restored and of what will be lost. Read it before you
                     approve the restore.
                   maxLength: 4096
+                planTime:
+                  type: string
+                  format: date-time
+                  description: When the plan, with its count of discarded revisions, last changed.
                 planID:
                   type: string
                   description: >-
@@ -323,6 +341,88 @@ spec:
                     Why this restore can be approved only with planID and not with the cluster's name, for example
                     because it has run before.
                   maxLength: 1024
+                approvedPlanID:
+                  type: string
+                  description: >-
+                    The plan that an approval by the cluster's name was first applied to. It approves no other.
+                  maxLength: 64
+                lapsedApproval:
+                  type: string
+                  description: An approval that no longer counts, because the restore was blocked while it was set.
+                  maxLength: 64
+                choices:
+                  type: array
+                  description: The plan as data, while it waits for approval.
+                  maxItems: 16
+                  items:
+                    title: Choice
+                    type: object
+                    description: A plan that the user can approve.
+                    properties:
+                      id:
+                        type: string
+                        description: >-
+                          To approve the plan, set the annotation quorate.dev/approve to this value. It changes when the
+                          plan does.
+                        maxLength: 64
+                      action:
+                        title: ChoiceAction
+                        type: string
+                        description: >-
+                          Restore reads a backup store, Undo goes back to the volumes from before the last restore,
+                          Recover continues from one member, UndoRecovery goes back to the members that a recovery left
+                          behind, and Update applies a change of the spec.
+                        enum:
+                          - Restore
+                          - Undo
+                          - Recover
+                          - UndoRecovery
+                          - Update
+                      description:
+                        type: string
+                        description: What the plan changes.
+                        maxLength: 8192
+                      warning:
+                        type: string
+                        description: What to consider before approving it, such as newer data that cannot be read.
+                        maxLength: 4096
+                      member:
+                        type: string
+                        description: The member that a recovery continues from.
+                        maxLength: 253
+                      store:
+                        type: string
+                        description: The EtcdBackupStore that a restore reads.
+                        maxLength: 253
+                      path:
+                        type: string
+                        description: The base backup, relative to the store's prefix.
+                        maxLength: 1024
+                      timeline:
+                        type: string
+                        description: The timeline of the revision.
+                        maxLength: 63
+                      revision:
+                        type: integer
+                        format: int64
+                        description: The last revision that is kept; 0 if it is not known.
+                      time:  # cpp: type=PreciseTime
+                        type: string
+                        format: date-time
+                        description: The resulting state has every write up to this time.
+                      discardedRevisions:  # cpp: optional
+                        type: integer
+                        format: int64
+                        description: >-
+                          How many revisions the plan discards, of those that a member or a backup store still knows.
+                          Unset if they cannot be counted.
+                      undoable:
+                        type: boolean
+                        description: Whether the cluster can go back afterwards.
+                failedAttempts:
+                  type: integer
+                  format: int32
+                  description: How many pods of the current step have failed in a row.
                 fromRevision:
                   type: integer
                   format: int64
@@ -333,6 +433,10 @@ spec:
                   format: int64
                   description: The revision that is restored; 0 if it is not known.
                   default: 0
+                toTimeline:
+                  type: string
+                  description: The timeline of toRevision.
+                  maxLength: 63
                 toTime:  # cpp: type=PreciseTime
                   type: string
                   format: date-time

@@ -353,7 +353,7 @@ spec:
                         maxLength: 1024
                       uid:
                         type: string
-                        description: UID of the pod or PVC that this step deletes.
+                        description: UID of the pod or PVC that this step deletes, or ID of the plan that it approves.
                         maxLength: 64
                 result:
                   type: string
