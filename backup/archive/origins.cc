@@ -82,9 +82,6 @@ std::string ClusterIdAfter(const StoreContents& contents, const Fork& fork) {
 
 std::optional<Origin> OriginAt(const StoreContents& contents, const Fork& fork,
                                const std::vector<Origin>& origins, Usable usable) {
-  // Without the segments up to CaughtUpAt, no state is known to be one of this timeline.
-  if (fork.parent_line != nullptr && ChainFrom(*fork.line, fork.start, {}, usable).until < fork.at)
-    return std::nullopt;
   std::vector<const Origin*> parents;
   for (const Origin& origin : origins) {
     if (CanBeParent(contents, origin, fork)) parents.push_back(&origin);
@@ -106,6 +103,16 @@ std::optional<Origin> OriginAt(const StoreContents& contents, const Fork& fork,
                   fork.start,
                   fork.at,
                   parent->inherited};
+    // Without the segments up to CaughtUpAt, only the fork is left, and only its parent can date
+    // it.
+    if (fork.parent_line != nullptr &&
+        ChainFrom(*fork.line, fork.start, {}, usable).until < fork.at) {
+      origin.is_dead_end = true;
+      origin.at = parent->at;
+      for (const StoredSegment& one : chain.segments) {
+        if (one.last <= fork.branch && !one.partial()) origin.at = std::max(origin.at, one.until);
+      }
+    }
     origin.inherited.push_back(
         {parent->timeline, std::move(chain.segments), fork.branch, fork.start});
     return origin;
@@ -174,7 +181,8 @@ std::vector<Fork> FindForks(const StoreContents& contents) {
 }
 
 SegmentChain Origin::Chain(Usable usable) const {
-  return line != nullptr ? ChainFrom(*line, revision, at, usable) : SegmentChain{{}, revision, at};
+  return line != nullptr && !is_dead_end ? ChainFrom(*line, revision, at, usable)
+                                         : SegmentChain{{}, revision, at};
 }
 
 std::vector<Origin> FindOrigins(const StoreContents& contents, Usable usable) {

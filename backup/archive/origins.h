@@ -67,6 +67,7 @@ struct Origin {
   std::int64_t revision = 0;
   snapshot::ArchiveTime at{};
   std::vector<InheritedChanges> inherited{};  // from the backup to the fork, oldest first
+  bool is_dead_end = false;                   // its line cannot be replayed
 
   bool forked() const { return !inherited.empty(); }
   std::int64_t last_in_snapshot() const { return forked() ? 0 : backup->manifest.last_revision; }

@@ -326,6 +326,7 @@ std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
       continue;
     }
     ranges.back().line = line->line;
+    if (origin.is_dead_end) continue;
     newest[line] = ranges.size() - 1;
     const std::optional<UntimedSpan> before = SpanBeforeLine(origin);
     if (before && before->revision <= chain.last) ranges.back().untimed.push_back(*before);

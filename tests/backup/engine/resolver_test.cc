@@ -171,6 +171,18 @@ TEST_F(ResolverTest, FindsTheForkOfARecoveryAndOfAnUndoInTheData) {
   EXPECT_EQ(world_.Restore({.newest = true}, base_).revision, 1);
 }
 
+TEST_F(ResolverTest, OffersTheForkOfARecoveryIfTheNextSegmentIsDamaged) {
+  world_.clock.Advance(std::chrono::seconds(4));
+  world_.cluster.Recover(6);
+  world_.Announce();
+  Archive(2);
+  world_.bucket.objects.lower_bound("ns/db/u/archive/c0-2/")->second = "junk";
+  EXPECT_THAT(world_.Restore({.newest = true}).message, HasSubstr("is 6 of timeline t1"));
+  const backup_contract::RestorePoint point = world_.Resolve().points.at(0);
+  EXPECT_FALSE(point.abandoned);
+  EXPECT_EQ(world_.RestorePoint(point).state, world_.cluster.current().StateAt(6));
+}
+
 TEST_F(ResolverTest, RefusesAForkWhoseRecordWasChanged) {
   RestoreTo(6);
   Archive(2);
