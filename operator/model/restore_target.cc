@@ -2,8 +2,11 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
+#include "foundation/base/strings.h"
 #include "operator/api/cluster_defaults.h"
+#include "operator/api/cluster_identity.h"
 #include "operator/api/release.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::model {
 
@@ -18,6 +21,15 @@ std::vector<std::string> RestoreTargetArguments(const api::RestoreSpec& source) 
   if (!words.empty() && !source.timeline.empty())
     words.push_back(Argument("timeline", source.timeline));
   return words;
+}
+
+std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path) {
+  const std::vector<std::string> parts = strings::Split(path, '/');
+  const bool is_own = parts.size() >= 2 && parts[0] == cluster.meta.namespace_name &&
+                      parts[1] == cluster.meta.name &&
+                      (parts.size() == 2 || api::HadUid(cluster, parts[2]));
+  const std::vector<Timeline> timelines = TimelinesOf(cluster);
+  return is_own && !timelines.empty() ? backup_contract::FormatTimelines(timelines) : "";
 }
 
 bool UsesResolver(const api::ClusterSpec& spec, const api::RestoreSpec& source) {

@@ -135,13 +135,13 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
       {"securityContext", RestrictedContainer()},
       {"terminationMessagePolicy", "FallbackToLogsOnError"},
       {"volumeMounts", DataMounts()}};
-  if (desired.history.last_restore.restore
-          .empty()) {  // an EtcdRestore has looked for newer data itself
-    container["env"].push_back({{"name", backup_contract::kTargetClusterVariable},
-                                {"value", desired.ns() + "/" + desired.name()}});
-  }
-  container["env"].push_back(
-      {{"name", backup_contract::kStartAboveStoreVariable}, {"value", "true"}});
+  const auto set = [&](const char* name, const std::string& value) {
+    if (!value.empty()) container["env"].push_back({{"name", name}, {"value", value}});
+  };
+  set(backup_contract::kTargetClusterVariable, desired.ns() + "/" + desired.name());
+  set(backup_contract::kStartAboveStoreVariable, "true");
+  set(backup_contract::kTimelinesVariable,
+      model::TimelinesForSource(desired.cluster, context.observed.restore.path));
   AddStoreAccess(store.spec, pod_spec, container);
   return container;
 }

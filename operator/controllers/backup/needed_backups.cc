@@ -6,6 +6,7 @@
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/resource.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -27,6 +28,15 @@ Result<NeededBackups> NeededBackups::Read(kube::Reader& reader, const std::strin
     const auto& bootstrap = cluster.spec.bootstrap;
     const bool formed = !cluster.status.cluster_id.empty();
     if (!formed && bootstrap && bootstrap->restore) needed.restores_.push_back(*bootstrap->restore);
+    // A timeline without a backup of its own is restored through the one that it started from.
+    for (const model::Timeline& timeline : model::TimelinesOf(cluster)) {
+      const bool has_backup =
+          cluster.status.backup.last_successful_time > api::ParseTime(timeline.start);
+      if (cluster.spec.archive && !has_backup && !timeline.source.empty()) {
+        needed.restores_.push_back(
+            {.store_ref = cluster.spec.archive->store_ref, .path = timeline.source});
+      }
+    }
   }
   for (const api::EtcdRestore& restore :
        TRY(ListObjects<api::EtcdRestore>(reader, kube::resources::kEtcdRestores, ns))) {

@@ -64,6 +64,10 @@ void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
   }
   for (const std::string& word : model::RestoreTargetArguments(PinnedSourceOf(input)))
     job.command.push_back(word);
+  if (auto timelines = model::TimelinesForSource(*input.cluster, SourcePathOf(input));
+      !timelines.empty()) {
+    job.environment[backup_contract::kTimelinesVariable] = std::move(timelines);
+  }
   job.deadline = kStepDeadline;
   job.annotations[std::string(api::kAnnotationApprove)] = ApprovalOf(restore);
   // quoratectl reads the receipt, and writes it once the restore is approved (restore_approval.h).

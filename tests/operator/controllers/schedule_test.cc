@@ -131,6 +131,22 @@ TEST_F(ScheduleTest, ABackupStaysWhileItsCopyIsRestored) {
   EXPECT_TRUE(needed->Has(backup));
 }
 
+TEST_F(ScheduleTest, TheSourceOfATimelineStaysUntilThatHasItsOwnBackup) {
+  api::EtcdBackup source;
+  source.spec.store_ref.name = "s";
+  source.status.location = "default/a/u/1";
+  for (const bool has_backup : {false, true}) {
+    api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+      object["spec"]["archive"]["storeRef"]["name"] = "s";
+      object["metadata"]["annotations"]["quorate.dev/timelines"] =
+          R"([{"id":"t","start":"2026-01-02T00:00:00Z","source":"default/a/u/1"}])";
+      object["status"]["backup"]["lastSuccessfulTime"] =
+          has_backup ? "2026-01-03T00:00:00Z" : "2026-01-01T00:00:00Z";
+    });
+    EXPECT_EQ(backup::NeededBackups::Read(client_, "default")->Has(source), !has_backup);
+  }
+}
+
 // Every run for a hibernated cluster used to fail, which made the schedule and the cluster
 // unhealthy.
 TEST_F(ScheduleTest, AHibernatedClusterGetsNoRunsAndTheScheduleSaysSo) {
