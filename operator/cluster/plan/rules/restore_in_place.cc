@@ -48,6 +48,10 @@ const MemberView* WithDataAtRisk(const View& view) {
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
     if (member.pod() == nullptr || member.pod()->terminating || IsRemoved(view, member)) continue;
+    // The pod of a lost volume keeps restarting, but holds nothing.
+    if (volume != nullptr && volume->lost && member.server() == nullptr &&
+        HasLostItsData(view, member))
+      continue;
     if (member.doomed || (volume != nullptr && volume->terminating)) return &member;
   }
   return nullptr;
