@@ -133,6 +133,18 @@ Choice RecoveryChoice(const View& view, const MemberView& survivor, std::int64_t
           .discarded_revisions = newest - revision};
 }
 
+// A restore that has failed is listed late, although its cause may have gone.
+void WarnOfNewerChoices(std::vector<Choice>& choices) {
+  for (auto choice = choices.begin(); choice != choices.end(); ++choice) {
+    const auto newer = std::find_if(choice + 1, choices.end(), [&](const Choice& later) {
+      return later.discarded_revisions && later.discarded_revisions < choice->discarded_revisions;
+    });
+    if (newer == choices.end()) continue;
+    AddSentence(choice->warning, "The choice with revision " + std::to_string(newer->revision) +
+                                     " loses less, but has a warning of its own");
+  }
+}
+
 // What the user must know whichever choice is taken.
 std::string CommonWarnings(const View& view, Loss loss, const QuorumAssessment& quorum) {
   std::string text;
@@ -199,6 +211,7 @@ std::vector<Choice> LossChoices(const View& view) {
     });
     choices.insert(place, recovery);
   }
+  WarnOfNewerChoices(choices);
   const std::string warnings = CommonWarnings(view, *loss, quorum);
   const bool can_undo = loss == Loss::kFailedRestore && !ObstacleToUndoRestore(view);
   for (Choice& choice : choices) {
