@@ -77,7 +77,8 @@ Status Session::FindEndpoints() {
 Result<etcdclient::Client*> Session::Client() {
   if (client_ == nullptr) {
     auto options = TRY(ClientOptions());
-    auto client = TRY(etcdclient::MakeClient(std::move(options)));
+    auto client = doors_.connect ? doors_.connect(options) : nullptr;
+    if (client == nullptr) client = TRY(etcdclient::MakeClient(std::move(options)));
     const auto logged_in = client->LogIn({});
     if (!logged_in.ok()) {
       return Error{Code::kUnauthenticated, Exit::Failed(logged_in.error()).text};

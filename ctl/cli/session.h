@@ -76,6 +76,8 @@ class Session {
     std::vector<io::NameServer> name_servers = {};  // for --discovery-srv; empty: the machine's
     // The size of the terminal on stdout; nullopt if stdout is none. May be null.
     std::function<std::optional<output::Screen>()> screen = {};
+    // Makes the client of the cluster. Null: it connects over the network.
+    std::function<std::unique_ptr<etcdclient::Client>(const etcdclient::Options&)> connect = {};
   };
 
   Session(Doors doors, std::string program);
