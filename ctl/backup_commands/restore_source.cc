@@ -81,8 +81,7 @@ ReportFields NewerDataFields(const backup::archive::RecoveryRange& range) {
   return {{backup_contract::kNewerLocationField, range.last_backup},
           {backup_contract::kNewerRevisionField, std::to_string(range.last)},
           {backup_contract::kNewerTimelineField, range.timeline},
-          {backup_contract::kNewerTimeField, backup::snapshot::ToText(range.until)},
-          {"newerTimeline", range.timeline}};
+          {backup_contract::kNewerTimeField, backup::snapshot::ToText(range.until)}};
 }
 
 ReportFields NewerDataFields(const BackupRun& run, const backup::archive::StoreContents& target,
