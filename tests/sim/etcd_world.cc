@@ -97,7 +97,8 @@ struct EtcdWorld::Launch {
   std::string initial_cluster;
   std::string peer_url;
   bool may_form = false;
-  bool restores = false;  // a container before the server's brings the data of a backup
+  bool restores = false;      // a container before the server's brings the data of a backup
+  std::string restore_token;  // part of a restored cluster's ID
   std::optional<std::uint64_t> expected_cluster;
 };
 
@@ -153,6 +154,10 @@ std::optional<EtcdWorld::Exit> EtcdWorld::Start(const Json& pod, const std::stri
   launch.may_form = FlagOf(*container, "initial-cluster-state").value_or("new") == "new" &&
                     FlagOf(*container, "quorate-forbid-bootstrap").value_or("false") != "true";
   launch.restores = op::kube::Text(pod, "/spec/initContainers/0/name") == "restore";
+  if (launch.restores) {
+    launch.restore_token =
+        FlagOf(pod["spec"]["initContainers"][0], "initial-cluster-token").value_or("");
+  }
   const std::string expected = FlagOf(*container, "quorate-expected-cluster-id").value_or("");
   if (!expected.empty()) launch.expected_cluster = std::stoull(expected, nullptr, 16);
   if (const auto data = data_.find(claim_uid); data != data_.end()) {
@@ -244,7 +249,7 @@ std::optional<EtcdWorld::Exit> EtcdWorld::FormCluster(const Launch& launch,
   const auto initial = ParseInitialCluster(launch.initial_cluster);
   std::string urls;
   for (const auto& [name, url] : initial) urls += url + ",";
-  const std::uint64_t id = Hash(urls);
+  const std::uint64_t id = Hash(urls + launch.restore_token);
   Cluster* cluster = FindCluster(id);
   if (cluster == nullptr) {
     if (!clusters_.empty() && !launch.restores) Violate("bootstrapped twice, by " + launch.name);

@@ -79,6 +79,9 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
     }
     return answers;
   };
+  wiring.ask_archive = [this](const std::string&) {
+    return archiver_status ? archiver_status() : "";
+  };
   process->wiring = std::make_unique<Wiring>(*process->faults, clock_, random_, wiring);
   return process;
 }

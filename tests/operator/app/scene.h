@@ -67,7 +67,8 @@ class Scene {
   static inline const kube::ObjectRef kRef{"default", "a"};
   // Modifies a member's status response; may be empty.
   std::function<void(MemberReport&)> amend_answer;
-  std::function<void()> after_each_second;  // for invariants; may be empty
+  std::function<void()> after_each_second;       // for invariants; may be empty
+  std::function<std::string()> archiver_status;  // what an archive pod reports; may be empty
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator has looped without ever becoming idle

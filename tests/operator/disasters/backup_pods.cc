@@ -1,0 +1,262 @@
+#include "tests/operator/disasters/backup_pods.h"
+
+#include <condition_variable>
+#include <mutex>
+#include <sstream>
+#include <thread>
+#include <utility>
+
+#include "backup/archive/archive_object.h"
+#include "backup/archive/archive_report.h"
+#include "backup/codec/keys.h"
+#include "backup/objectstore/directory_store.h"
+#include "backup/offline/hash_kv.h"
+#include "ctl/app/program.h"
+#include "foundation/base/check.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/strings.h"
+#include "operator/api/names.h"
+
+namespace quorate::op::disasters {
+namespace {
+
+constexpr const char* kTerminationLog = "/dev/termination-log";
+
+// Without the program's name.
+std::vector<std::string> WordsOf(const kube::Json& container) {
+  std::vector<std::string> words;
+  for (const char* list : {"command", "args"}) {
+    for (const kube::Json& word : container.value(list, kube::Json::array()))
+      words.push_back(word.get<std::string>());
+  }
+  words.erase(words.begin());
+  return words;
+}
+
+std::string FlagOf(const kube::Json& container, const std::string& name) {
+  for (const std::string& word : WordsOf(container)) {
+    if (word.starts_with("--" + name + "=")) return word.substr(name.size() + 3);
+  }
+  return "";
+}
+
+std::optional<std::string> VariableOf(const kube::Json& container, const std::string& name) {
+  for (const kube::Json& variable : container["env"]) {
+    if (kube::Text(variable, "/name") == name) return kube::Text(variable, "/value");
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+class BackupPods::ArchivePod {
+ public:
+  ArchivePod(BackupPods& pods, kube::Json pod) : pods_(pods), pod_(std::move(pod)) {}
+  // Like SIGTERM: the archiver stores what it has.
+  ~ArchivePod() {
+    stopping_ = true;
+    Resume();
+    thread_.join();
+  }
+  ArchivePod(const ArchivePod&) = delete;
+  ArchivePod& operator=(const ArchivePod&) = delete;
+
+  // Runs the archiver until it waits for something.
+  void Resume() {
+    std::unique_lock lock(mutex_);
+    running_ = true;
+    if (!thread_.joinable()) thread_ = std::thread([this] { Run(); });
+    switched_.notify_one();
+    switched_.wait(lock, [this] { return !running_ || stopping_; });
+  }
+
+  const kube::Json& pod() const { return pod_; }
+  const backup::archive::ArchiveProgress& progress() const { return progress_; }
+
+ private:
+  void Yield() {
+    std::unique_lock lock(mutex_);
+    running_ = false;
+    switched_.notify_one();
+    switched_.wait(lock, [this] { return running_ || stopping_; });
+  }
+
+  void Run() {
+    namespace contract = backup_contract;
+    const kube::Json& container = pod_["spec"]["containers"][0];
+    const backup::codec::Keys keys(pods_.model_.disk,
+                                   FlagOf(container, contract::kEncryptionKeysFlag), false);
+    backup::archive::ArchiveOptions options{FlagOf(container, contract::kClusterNamespaceFlag),
+                                            FlagOf(container, contract::kClusterNameFlag),
+                                            FlagOf(container, contract::kClusterUidFlag)};
+    options.timelines =
+        contract::ParseTimelines(VariableOf(container, contract::kTimelinesVariable).value_or("[]"))
+            .value();
+    options.find_key = [&](const std::string& name, std::string_view id) {
+      return keys.Find(name, id);
+    };
+    options.reload_key = [&] { return keys.Read(FlagOf(container, contract::kEncryptionKeyFlag)); };
+    options.sealed_only = keys.sealed_only();
+    if (options.sealed_only) options.key = options.reload_key().value();
+    const io::Clock& clock = pods_.scene_.clock();
+    const backup::archive::ArchiverHooks hooks{
+        [&](std::chrono::milliseconds wait) {
+          for (const auto end = clock.Now() + wait; !stopping_ && clock.Now() < end;) Yield();
+          return stopping_;
+        },
+        [&](const backup::archive::ArchiveProgress& progress) { progress_ = progress; },
+        [&](const std::string& text) { pods_.log_("archiver: " + text); },
+        [&](const std::string& key, backup::snapshot::ArchiveTime) {
+          AddToModel(key, options.find_key);
+        }};
+    pods_.servers_.wait_for_changes = [this] { Yield(); };
+    const auto client = pods_.servers_.Connect(
+        strings::Split(FlagOf(container, contract::kEndpointsFlag), ','), "");
+    backup::objectstore::DirectoryStore store(pods_.model_.disk, kStoreDirectory);
+    static_cast<void>(backup::archive::Archiver(*client, store, clock, options, hooks).Run().ok());
+    CHECK(stopping_);
+  }
+
+  void AddToModel(const std::string& key, const backup::archive::FindKey& find_key) {
+    const std::string path = io::JoinPath(kStoreDirectory, key);
+    const auto bytes =
+        backup::archive::OpenSegment(io::ReadFile(pods_.model_.disk, path).value(), key, find_key);
+    const auto segment = backup::archive::Segment::Parse(bytes.ok() ? *bytes : "");
+    if (!segment.ok()) return;  // a heartbeat, or the key was lost during the upload
+    std::set<WriteId> writes;
+    const auto add = [&](const backup::archive::RevisionChanges& revision) -> Status {
+      for (const backup::archive::Change& change : revision.changes) {
+        if (backup::offline::KeyOfRecord(change.record) != kLastWriteKey) continue;
+        writes.insert(std::stoul(std::string(backup::offline::ValueOfRecord(change.record))));
+      }
+      return {};
+    };
+    CHECK(segment->ForEach(add).ok());
+    pods_.log_("archived up to write " + std::to_string(*writes.rbegin()) + ": " + key);
+    pods_.model_.AddSegment(path, std::move(writes));
+  }
+
+  BackupPods& pods_;
+  const kube::Json pod_;
+  backup::archive::ArchiveProgress progress_;
+  std::mutex mutex_;
+  std::condition_variable switched_;
+  bool running_ = false;
+  bool stopping_ = false;
+  std::thread thread_;
+};
+
+BackupPods::BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Log log)
+    : scene_(scene), servers_(servers), model_(model), log_(std::move(log)) {
+  SetStoreReachable(true);
+  for (const char* directory : {"/dev", "/tmp", kStoreDirectory, kKeysDirectory})
+    CHECK(model_.disk.MakeDirectories(directory).ok());
+  scene_.nodes.run_job = [this](const kube::Json& pod) { return RunJob(pod); };
+  scene_.nodes.run_restore = [this](const kube::Json& pod) { return RunRestore(pod); };
+  scene_.archiver_status = [this] {
+    const auto now = std::chrono::floor<std::chrono::milliseconds>(scene_.clock().WallNow());
+    return archiver_ ? backup::archive::ToJson(archiver_->progress(), now) : "";
+  };
+  scene_.after_each_second = [this] {
+    if (!archiver_) return;
+    const auto pod = scene_.api.Find(kube::resources::kPods, kube::RefOf(archiver_->pod()));
+    if (!pod || kube::IsDeleting(pod->json()) ||
+        kube::Uid(pod->json()) != kube::Uid(archiver_->pod()))
+      archiver_.reset();
+  };
+}
+
+BackupPods::~BackupPods() = default;
+
+void BackupPods::SetStoreReachable(bool reachable) {
+  store_reachable_ = reachable;
+  model_.disk.ClearFaults();
+  if (reachable) return;
+  for (const auto operation :
+       {sim::Operation::kOpen, sim::Operation::kRead, sim::Operation::kRemove})
+    model_.disk.Inject({operation, kStoreDirectory, Code::kUnavailable, 0, true});
+}
+
+void BackupPods::KillArchiver() {
+  if (!archiver_) return;
+  scene_.api.Remove(kube::resources::kPods, kube::RefOf(archiver_->pod()));
+  const bool was_reachable = store_reachable_;
+  SetStoreReachable(false);
+  archiver_.reset();
+  SetStoreReachable(was_reachable);
+}
+
+BackupPods::Exit BackupPods::RunContainer(const kube::Json& container) {
+  std::stringstream output;
+  ctl::cli::Session session(
+      {.clock = scene_.clock(),
+       .disk = model_.disk,
+       .in = output,
+       .out = output,
+       .err = output,
+       .terminal = false,
+       .read_password = {},
+       .run = {},
+       .environment = [&](const std::string& name) { return VariableOf(container, name); },
+       .interrupted = [](std::chrono::milliseconds) { return false; },
+       .connect =
+           [&](const etcdclient::Options& options) {
+             return servers_.Connect(options.endpoints, "");
+           }},
+      "quoratectl");
+  CHECK(io::RemoveTree(model_.disk, kTerminationLog).ok());
+  std::vector<std::string> words = WordsOf(container);
+  const ctl::cli::Exit exit = ctl::app::RunProgram(session, words);
+  const auto report = io::ReadFile(model_.disk, kTerminationLog);
+  Exit result{exit.code, report.ok() ? *report : exit.text};
+  log_(strings::Join(words, " ") + "\n    " + result.message);
+  return result;
+}
+
+std::optional<BackupPods::Exit> BackupPods::RunJob(const kube::Json& pod) {
+  const kube::Json& container = pod["spec"]["containers"][0];
+  const std::string command = kube::Text(container, "/command/2");
+  if (command == backup_contract::kArchiveCommand) {
+    if (!archiver_) {
+      archiver_ = std::make_unique<ArchivePod>(*this, pod);
+      scene_.api.Mutate(kube::resources::kPods, kube::RefOf(pod),
+                        [](kube::Json& started) { started["status"]["podIP"] = "192.0.2.1"; });
+    }
+    archiver_->Resume();
+    return std::nullopt;
+  }
+  if (kube::Name(pod).ends_with("-trial") && std::exchange(fails_next_test_restore, false))
+    return Exit{1, R"({"reason":"InvalidArguments","message":"injected"})"};
+  Exit exit = RunContainer(container);
+  if (command != backup_contract::kSaveCommand || exit.code != 0) return exit;
+  const std::string folder =
+      io::JoinPath(kStoreDirectory, kube::Text(ParseJson(exit.message), "/location"));
+  const std::vector<std::string> names = model_.disk.List(folder).value();
+  for (const std::string& name : names) {
+    if (name.starts_with("snapshot"))
+      model_.AddSnapshot(io::JoinPath(folder, name), LastWriteIn(servers_.running()->State()));
+  }
+  return exit;
+}
+
+BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
+  const auto now = scene_.clock().Now();
+  const auto failed = failed_restores_.find(kube::Uid(pod));
+  if (failed != failed_restores_.end() && now < failed->second.until) return failed->second.exit;
+  const std::string claim = kube::Uid(
+      scene_.Get(kube::resources::kPersistentVolumeClaims, api::VolumeName(kube::Name(pod))));
+  if (servers_.volumes.contains(claim)) return {0, R"({"skipped":"true"})"};
+  const kube::Json& container = pod["spec"]["initContainers"][0];
+  const std::string directory = FlagOf(container, backup_contract::kDataDirFlag);
+  Exit exit = RunContainer(container);
+  if (exit.code == 0) {
+    servers_.volumes[claim] = std::make_shared<Database>(
+        Database::Load(model_.disk, directory + "/member/snap/db").value());
+  } else {
+    failed_restores_[kube::Uid(pod)] = {exit, now + std::chrono::minutes(1)};
+  }
+  CHECK(io::RemoveTree(model_.disk, directory).ok());
+  return exit;
+}
+
+}  // namespace quorate::op::disasters

@@ -1,0 +1,62 @@
+// BackupPods: runs the operator's quoratectl pods in this process, on the simulated clock.
+//
+// Jobs and restore containers go through quoratectl's own command line. The archive command listens
+// on a port and lists the store in the background, so its pod runs only the Archiver, with the
+// pod's flags and variables. Whatever the pods store is added to the model.
+//
+// Ownership: borrows its arguments, and sets the scene's hooks for pods.
+// Thread: one. The archiver has its own, which runs only while the caller waits for it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "tests/operator/app/scene.h"
+#include "tests/operator/disasters/data_servers.h"
+
+namespace quorate::op::disasters {
+
+// Where the pods have the store, and the Secret with its keys.
+inline constexpr const char* kStoreSubPath = "bucket";
+inline constexpr const char* kStoreDirectory = "/backup/bucket";
+inline constexpr const char* kKeysDirectory = "/etc/quorate/backup-keys";
+
+class BackupPods {
+ public:
+  using Log = std::function<void(const std::string&)>;
+  BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Log log);
+  ~BackupPods();
+  BackupPods(const BackupPods&) = delete;
+  BackupPods& operator=(const BackupPods&) = delete;
+
+  void SetStoreReachable(bool reachable);
+  bool store_reachable() const { return store_reachable_; }
+  // Removes the archive pod, with the changes that it has not stored yet.
+  void KillArchiver();
+
+  bool fails_next_test_restore = false;  // of an EtcdRestore, although its source is intact
+
+ private:
+  using Exit = sim::EtcdServers::Exit;
+  class ArchivePod;
+  struct Backoff {
+    Exit exit;
+    io::Clock::Instant until;
+  };
+
+  Exit RunContainer(const kube::Json& container);
+  std::optional<Exit> RunJob(const kube::Json& pod);
+  Exit RunRestore(const kube::Json& pod);
+
+  app::Scene& scene_;
+  DataServers& servers_;
+  DataModel& model_;
+  const Log log_;
+  bool store_reachable_ = true;
+  std::map<std::string, Backoff> failed_restores_;  // by the UID of the pod
+  std::unique_ptr<ArchivePod> archiver_;
+};
+
+}  // namespace quorate::op::disasters
