@@ -100,9 +100,24 @@ RestoreDecision StartRestore(const RestoreInput& input) {
   return backup ? *std::move(backup) : IssueOrder(input);
 }
 
+// The operator creates a restore for one loss. Its approval must not outlive that loss.
+bool IsSuperseded(const RestoreInput& input) {
+  const api::ObjectMeta& meta = input.restore.meta;
+  if (!meta.labels.contains(std::string(api::kLabelClusterUid))) return false;
+  return status::IsTrue(input.cluster->status.conditions, "Available") ||
+         (meta.created && model::BranchTimeOf(*input.cluster) > meta.created);
+}
+
 // Every step before the order. Each pass checks all of them again, the approval too.
 RestoreDecision Propose(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
+  if (IsSuperseded(input)) {
+    RestoreDecision end = FailRestore(
+        input, "GaveWay",
+        "nothing was changed, because " + DescribeCluster(input) + " has recovered in another way");
+    end.action = RestoreAction::kDeletePod;
+    return end;
+  }
   if (const auto obstacle = ObstacleInCluster(input))
     return Block(input, DescribeCluster(input) + " " + *obstacle);
   if (restore.spec.undo) {

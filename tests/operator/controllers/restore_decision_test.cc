@@ -91,6 +91,12 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
          i.job = backup_plan::JobRunning{false, "no node", i.now - model::kRestoreFailsAfter};
        },
        kFailed, restore::RestoreAction::kDeletePod, "no node"},
+      {"it was chosen after a loss, but the quorum has returned",
+       [](restore::RestoreInput& i) {
+         Approve(i);
+         i.restore.meta.labels = api::ClusterLabels("a", "u");
+       },
+       kFailed, restore::RestoreAction::kDeletePod, "has recovered in another way"},
       {"the backup failed", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kFailed); },
        kFailed, restore::RestoreAction::kNone, "nothing was changed"},
       {"the backup is complete",
