@@ -18,6 +18,7 @@ using kube::Json;
 using plan::PodPhase;
 
 constexpr std::size_t kMessageBytesMax = 300;
+constexpr std::size_t kReportBytesMax = 1000;
 constexpr std::size_t kImageTextBytesMax = 100;
 constexpr std::int32_t kKilled = 128 + 9;
 constexpr std::int32_t kEnded = 128 + 15;
@@ -54,6 +55,9 @@ const Json* ServerStatus(const Json& pod) {
 std::string TerminationText(const std::string& raw) {
   const Json told = ParseJson(raw);
   std::string text = told.is_object() ? kube::Text(told, "/message") : "";
+  // A report of quoratectl begins with the cause, and ends with the points that can be restored.
+  if (!text.empty() && told.contains(backup_contract::kOkField))
+    return text.substr(0, kReportBytesMax);
   if (text.empty()) text = EtcdFatalError(raw);
   if (text.empty()) text = raw;
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
