@@ -355,6 +355,26 @@ TEST_F(TotalLossTest, ARestoreDoesNotApplyAnUnapprovedUpdate) {
   EXPECT_EQ(kube::Number(cluster_.Status(), "/updatedReplicas"), 3);
 }
 
+// Before each pass, the objects lose everything that release 0.3 would not have written.
+TEST_F(TotalLossTest, ARestoreFinishesWhicheverStepTheOperatorIsUpgradedAt) {
+  Begin("Manual");
+  RestoreMonday();
+  for (int i = 0; i < 100; ++i) {
+    Pass(1);
+    cluster_.api.Mutate(resources::kEtcdClusters, kLost, [](Json& object) {
+      object["metadata"]["annotations"].erase("quorate.dev/history");
+      object["status"].erase("history");
+    });
+    cluster_.api.Mutate(resources::kEtcdRestores, {"db", "back"}, [](Json& object) {
+      for (const char* field : {"approvedPlanID", "planTime", "toTimeline", "failedAttempts"})
+        object["status"].erase(field);
+    });
+  }
+  EXPECT_EQ(RestoreField("back", "/status/phase"), "Completed");
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 2U);
+  EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
 TEST_F(TotalLossTest, TheHistorySurvivesKubectlReplaceAndDamageStallsTheCluster) {
   Begin("Manual");
   RestoreMonday();
