@@ -37,7 +37,7 @@ add_library(quorate::fuzz_session ALIAS quorate_fuzz_session)
 
 quorate_fuzz(apply USES apply wire sim)
 quorate_fuzz(auth USES auth sim)
-quorate_fuzz(backup_manifest USES base io LINKS vendor::json vendor::openssl vendor::zstd
+quorate_fuzz(backup_manifest USES base io backup_contract LINKS vendor::json vendor::openssl vendor::zstd
   SOURCES backup/snapshot/manifest.cc backup/codec/seal.cc backup/codec/zstd_stream.cc ALSO backup_snapshot)
 quorate_fuzz(bolt USES snapshot bolt storage sim)
 quorate_fuzz(config USES config)
