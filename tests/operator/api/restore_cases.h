@@ -35,7 +35,9 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   EtcdRestore time_and_revision = GoodRestore();
   time_and_revision.spec.source->time = Time{};
   time_and_revision.spec.source->revision = 7;
-  time_and_revision.spec.source->newest = true;
+  EtcdRestore newest_and_revision = GoodRestore();
+  newest_and_revision.spec.source->revision = 7;
+  newest_and_revision.spec.source->newest = true;
   EtcdRestore no_keys = GoodRestore();
   no_keys.spec.mode = RestoreMode::kKeys;
   EtcdRestore twice = no_keys;
@@ -51,9 +53,10 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   out.insert(out.end(),
              {Validate(no_keys), Validate(twice), Validate(no_base64), Validate(backwards),
               Validate(short_approval), Validate(short_volume_retention)});
-  out.insert(out.end(), {ValidateChange(GoodRestore(), moved), Validate(long_name), Validate(both),
-                         Validate(undo_with_inspect), Validate(two_sources),
-                         Validate(path_without_store), Validate(time_and_revision)});
+  out.insert(out.end(),
+             {ValidateChange(GoodRestore(), moved), Validate(long_name), Validate(both),
+              Validate(undo_with_inspect), Validate(two_sources), Validate(path_without_store),
+              Validate(time_and_revision), Validate(newest_and_revision)});
 }
 
 }  // namespace quorate::op::api

@@ -149,7 +149,9 @@ void AppendClusterCases(std::vector<Violations>& out) {
             Restore(s).backup_ref = LocalRef{"b"};
             s.bootstrap->restore->time = Time{};
             s.bootstrap->restore->revision = 7;
-            s.bootstrap->restore->newest = true;
+          }),
+          OfCluster([](ClusterSpec& s) {
+            Restore(s) = {.backup_ref = LocalRef{"b"}, .revision = 7, .newest = true};
           }),
           OfCluster([](ClusterSpec& s) {
             s.maintenance.windows = {{"@daily", "UTC", hours(0)}};
