@@ -194,7 +194,8 @@ RestoreDecision DecideNext(const RestoreInput& input) {
     return SetPhase(input, restore.status.phase,
                     DescribeCluster(input) + " was re-created and is adopting its objects");
   }
-  if (const auto history = model::ReadHistory(*input.cluster); !history.ok()) {
+  const auto history = model::ReadHistory(*input.cluster);
+  if (!history.ok()) {
     return SetPhase(input, restore.status.phase,
                     DescribeCluster(input) + " is stalled: " + history.error().message);
   }
@@ -203,16 +204,16 @@ RestoreDecision DecideNext(const RestoreInput& input) {
     checked.restore.status.plan_id_required = WhyPlanIdIsRequired(input);
   }
   if (restore.spec.mode == api::RestoreMode::kKeys) return DecideKeys(checked);
-  const model::LastRestore last_restore = model::HistoryOf(*input.cluster).last_restore;
+  const model::LastRestore& last_restore = history->last_restore;
   if (model::IsDone(last_restore, restore.meta.uid)) return ReportProgress(input, last_restore);
-  const auto order = model::HistoryOf(*input.cluster).order;
+  const auto& order = history->order;
   if (order && order->restore == restore.meta.uid) {
     const std::string& progress = input.cluster->status.message;
     return SetPhase(input, RestorePhase::kRestoring,
                     DescribeCluster(input) + " is stopping its members" +
                         (progress.empty() ? "" : ": " + progress));
   }
-  for (const model::StartedRestore& started : model::HistoryOf(*input.cluster).started) {
+  for (const model::StartedRestore& started : history->started) {
     if (started.uid != restore.meta.uid || started.failure.empty()) continue;
     return FailRestore(input, kReasonBlocked,
                        "nothing was changed, and the approval has lapsed: " + started.failure +
