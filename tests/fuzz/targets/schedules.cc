@@ -64,10 +64,7 @@ void Report(std::string_view text) {
   if (report.good) CHECK(!report.location.empty() && report.revision > 0);
   RunInput run;
   run.backup.status.pod_name = "pod";
-  run.pod.emplace();
-  run.pod->name = "pod";
-  run.pod->phase = RunPodPhase::kSucceeded;
-  run.pod->report = text;
+  run.pod = EndedJob(true, std::string(text), std::nullopt);
   (void)DecideRun(run);
 }
 
