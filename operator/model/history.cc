@@ -77,7 +77,7 @@ void Fields(V& v, model::History& o) {
   v("timelines", o.timelines);
   v("order", o.order);
   v("lastRestore", o.last_restore);
-  v("oldMembers", o.former);
+  v("oldMembers", o.old_members);
   v("recoveredAt", o.recovered_at);
   v("restoredFrom", o.restored_from);
   v("started", o.started);
@@ -115,7 +115,7 @@ Json HistoryToJson(History history) {
   Json json = writer.Take();
   json["version"] = kHistoryVersion;
   if (history.last_restore == LastRestore()) json.erase("lastRestore");
-  if (history.former == FormerMembers()) json.erase("oldMembers");
+  if (history.old_members == FormerMembers()) json.erase("oldMembers");
   return json;
 }
 

@@ -101,7 +101,7 @@ struct History {
   std::vector<Timeline> timelines;  // the most recent ones, oldest first; see timeline.h
   std::optional<RestoreOrder> order;
   LastRestore last_restore;
-  FormerMembers former;
+  FormerMembers old_members;
   // The last quorum recovery or its undo. Earlier backups may have a higher revision than the
   // cluster.
   std::optional<api::Time> recovered_at;

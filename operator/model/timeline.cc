@@ -49,9 +49,9 @@ void StartTimeline(History& history, const std::string& uid, Timeline next, api:
 void StartRecoveryTimeline(History& history, const std::string& uid, api::Time now) {
   history.recovered_at = now;
   const std::vector<Timeline>& timelines = history.timelines;
-  const bool exists = history.former.since && !timelines.empty() &&
+  const bool exists = history.old_members.since && !timelines.empty() &&
                       timelines.back().cause == backup_contract::kCauseQuorumRecovery &&
-                      api::ParseTime(timelines.back().start) >= history.former.since;
+                      api::ParseTime(timelines.back().start) >= history.old_members.since;
   if (!exists) StartTimeline(history, uid, {.cause = backup_contract::kCauseQuorumRecovery}, now);
 }
 

@@ -165,7 +165,7 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
 // backups must know its time.
 Status Do(const Context& context, const plan::RecordFormerMembers& step) {
   model::History history = context.desired.history;
-  history.former = step.record;
+  history.old_members = step.record;
   model::AnnotationChanges changes;
   if (step.takes_over) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),

@@ -41,7 +41,7 @@ Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) 
   if (model::IsPast(model::HistoryOf(cluster).last_restore, id)) {
     return OutOfDate("cluster " + id + " was replaced by a restore");
   }
-  const model::FormerMembers former = model::HistoryOf(cluster).former;
+  const model::FormerMembers former = model::HistoryOf(cluster).old_members;
   if (former.volumes.empty()) return {};
   const std::string name = api::VolumeName(step.slot);
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));

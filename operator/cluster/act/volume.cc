@@ -33,7 +33,7 @@ Status IsOfThePast(const Context& context, const std::string& volume) {
 // Whether the PVC is retained only because its cluster is deleted, and not because a restore or a
 // quorum recovery has left it behind.
 bool IsOfLastMember(const Context& context, const plan::RetainVolume& step) {
-  if (!context.desired.deleted() || context.desired.history.former.Has(step.uid)) return false;
+  if (!context.desired.deleted() || context.desired.history.old_members.Has(step.uid)) return false;
   return std::ranges::none_of(context.observed.stray_volumes, [&](const plan::VolumeFacts& volume) {
     return volume.uid == step.uid &&
            model::IsPast(context.desired.history.last_restore, volume.cluster_id);

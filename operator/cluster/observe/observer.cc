@@ -168,7 +168,7 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
     if (slot == nullptr || volume.name != api::VolumeName(volume.member)) {
       const bool may_return =
           volume.bound &&
-          (desired.history.former.Has(volume.uid) ||
+          (desired.history.old_members.Has(volume.uid) ||
            (!volume.kept_for.empty() && !desired.history.last_restore.failure.empty()));
       if (may_return) TRY(ReadVolumeNodes(reader, *object, volume));
       observed.stray_volumes.push_back(std::move(volume));

@@ -174,7 +174,8 @@ std::optional<Loss> LossOf(const View& view) {
   }
   if (view.list_known() || Sealing(view) || IsRecoveringFromSurvivor(view)) return std::nullopt;
   if (HasLostAllVolumes(view)) return Loss::kAllVolumes;
-  if (!history.former.returning.empty()) return std::nullopt;  // an undo is restarting old members
+  if (!history.old_members.returning.empty())
+    return std::nullopt;  // an undo is restarting old members
   const QuorumAssessment quorum = AssessQuorum(view);
   const bool is_lost =
       quorum.AllowsRecovery() || (quorum.voters > 0 && quorum.lost == quorum.voters);

@@ -43,7 +43,7 @@ FormerQuorum FindFormerQuorum(const View& view) {
   const auto add = [](std::string& names, const std::string& name) {
     names += (names.empty() ? "" : ", ") + name;
   };
-  for (const model::FormerVolume& former : view.desired().history.former.volumes) {
+  for (const model::FormerVolume& former : view.desired().history.old_members.volumes) {
     const VolumeFacts* volume = FindVolume(view, former.uid);
     if (!former.votes || volume == nullptr || !CanBeUsed(view, *volume)) {
       add(quorum.missing, former.member);
@@ -75,7 +75,7 @@ const MemberView* RunsOnLostVolume(const View& view) {
 std::string UndoBlocker(const View& view) {
   if (view.spec().replicas == 0) return "spec.replicas to be raised above 0";
   if (view.MovesIn()) return "the members of the source cluster to be removed";
-  const int needed = View::Quorum(view.desired().history.former.voters);
+  const int needed = View::Quorum(view.desired().history.old_members.voters);
   const FormerQuorum quorum = FindFormerQuorum(view);
   if (quorum.votes < needed) {
     return "the volumes of " + std::to_string(needed) + " old members; those of " + quorum.missing +
@@ -89,7 +89,7 @@ std::string UndoBlocker(const View& view) {
 }
 
 std::optional<api::Choice> UndoRecoveryChoice(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   const bool may_ask = view.formed() && former.voters > 0 &&
                        (former.returning.empty() || !view.HasQuorum()) &&
                        !view.desired().history.order;

@@ -38,7 +38,7 @@ const api::Choice* FindChoice(const TaskContext& context) {
 // long as a transient fault can last.
 TaskResult NotOffered(const TaskContext& context) {
   if (ActionOf(context) == ChoiceAction::kUndoRecovery) {
-    if (model::HistoryOf(context.cluster).former.voters == 0) {
+    if (model::HistoryOf(context.cluster).old_members.voters == 0) {
       return TaskResult::Failed(context.ClusterName() +
                                 " has no old members, so there is no recovery to undo");
     }
@@ -70,7 +70,7 @@ Result<TaskResult> ApproveChoice(const TaskContext& context, api::TaskStatus& st
   const bool recovers = ActionOf(context) == ChoiceAction::kRecover;
   const std::string annotation(recovers ? api::kAnnotationRecover : api::kAnnotationUndoRecovery);
   const bool is_approved = cluster.meta.annotations.contains(annotation);
-  const model::FormerMembers former = model::HistoryOf(cluster).former;
+  const model::FormerMembers former = model::HistoryOf(cluster).old_members;
   const bool has_begun =
       former.undone != recovers && former.since >= context.task.status.start_time;
   if (!is_approved && IsAvailable(cluster) &&

@@ -47,8 +47,8 @@ class HistoryTest : public testing::Test {
 TEST_F(HistoryTest, ReadsAndWritesTheAnnotationsOfOlderOperators) {
   EXPECT_EQ(original_.order.value().source.value().backup_ref.value().name, "monday");
   EXPECT_TRUE(IsPast(original_.last_restore, "cafe"));
-  EXPECT_TRUE(original_.former.Has("v"));
-  EXPECT_FALSE(original_.former.Has(""));
+  EXPECT_TRUE(original_.old_members.Has("v"));
+  EXPECT_FALSE(original_.old_members.Has(""));
   EXPECT_EQ(Content(), original_);
   api::Labels& annotations = cluster_.meta.annotations;
   EXPECT_THAT(annotations["quorate.dev/restore"], HasSubstr(R"("backupRef":"monday")"));
@@ -85,7 +85,7 @@ TEST_F(HistoryTest, ADamagedPartIsAnErrorUntilItIsRemoved) {
       const auto history = ReadHistory(cluster_);
       ASSERT_FALSE(history.ok()) << name << "=" << damage;
       EXPECT_THAT(history.error().message, HasSubstr(name));
-      EXPECT_EQ(HistoryOf(cluster_).former, original_.former);
+      EXPECT_EQ(HistoryOf(cluster_).old_members, original_.old_members);
       cluster_.meta.annotations.erase(name);
       Repair();
       EXPECT_EQ(Content(), original_);

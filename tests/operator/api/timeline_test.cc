@@ -59,7 +59,7 @@ TEST_F(TimelineTest, EveryForkStartsATimelineThatNamesItsParent) {
 TEST_F(TimelineTest, ARecoveryHasOneTimelineHoweverOftenItsPodIsCreated) {
   model::History history;
   for (const unsigned recoveries : {1U, 2U}) {
-    history.former.since = Later();
+    history.old_members.since = Later();
     model::StartRecoveryTimeline(history, "uid-1", Later());
     model::StartRecoveryTimeline(history, "uid-1", Later());
     EXPECT_EQ(history.timelines.size(), recoveries);

@@ -37,7 +37,7 @@ std::string HintFor(const View& view) {
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   std::string restart = "members to restart on their volumes" + HintFor(view);
-  if (!view.desired().history.former.returning.empty()) {
+  if (!view.desired().history.old_members.returning.empty()) {
     const auto undo = UndoRecoveryChoice(view);
     if (!undo) return restart;
     return restart +
@@ -62,7 +62,7 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
 
 // Which members are lost, if that is known.
 std::string DescribeLoss(const View& view, const QuorumAssessment& outlook) {
-  const bool undoing = !view.desired().history.former.returning.empty();
+  const bool undoing = !view.desired().history.old_members.returning.empty();
   if (undoing || outlook.failed.empty() || view.list_known()) return "";
   return "; " + outlook.failed + " cannot recover" +
          (outlook.IsPermanentlyLost() ? "" : ", but the others are enough for a quorum");

@@ -122,7 +122,7 @@ Verdict RecordNewUid(const View& view) {
 // The record of a quorum recovery identifies PVCs by UID. If it lost track of a re-created PVC, a
 // member with pre-recovery data could start alongside the current members.
 Verdict RelinkFormerVolumes(const View& view) {
-  const model::FormerMembers& before = view.desired().history.former;
+  const model::FormerMembers& before = view.desired().history.old_members;
   if (before.volumes.empty() && before.returning.empty()) return std::nullopt;
   model::FormerMembers record = before;
   for (const VolumeFacts* volume : OwnVolumes(view)) {

@@ -89,8 +89,8 @@ Verdict RecordOthers(const View& view, const MemberView& survivor) {
     others.volumes.push_back({volume == nullptr ? "" : volume->uid, member.name,
                               volume != nullptr && member.joined && !IsDamaged(member)});
   }
-  others.since = view.desired().history.former.since;
-  if (others == view.desired().history.former) return std::nullopt;
+  others.since = view.desired().history.old_members.since;
+  if (others == view.desired().history.old_members) return std::nullopt;
   others.since = view.now();
   return kRecover.Act(
       RecordFormerMembers{others}, survivor.name,
@@ -143,7 +143,7 @@ Verdict Recover(const View& view) {
   }
   // An undo is restarting the former members. If they do not start, the user can revert to the
   // members that ran before them.
-  if (!view.desired().history.former.returning.empty()) return std::nullopt;
+  if (!view.desired().history.old_members.returning.empty()) return std::nullopt;
   if (IsRecoveringFromSurvivor(view)) {
     const MemberView& survivor = *OnlyMember(view);
     Verdict ended = StopOtherMembers(view, survivor);

@@ -55,7 +55,7 @@ Verdict RemoveLeftBehind(const View& view, const MemberView& member) {
 // Whether the EtcdMember belongs to the set that was just swapped out, and has no volume that would
 // show this.
 bool IsLeftOver(const View& view, const MemberView& member) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   if (former.returning.empty() || view.list_known() || member.volume() != nullptr) return false;
   return std::ranges::find(former.returning, member.name, &model::FormerVolume::member) ==
          former.returning.end();
@@ -63,7 +63,7 @@ bool IsLeftOver(const View& view, const MemberView& member) {
 
 // During a recovery, Recover and FinishInFlight stop the members that are left behind.
 Verdict KeepApart(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   for (const MemberView& member : view.members()) {
     if (!IsAmong(former.volumes, member.volume()) && !IsLeftOver(view, member)) continue;
     if (!former.undone && IsLeftBehind(member)) continue;
@@ -91,7 +91,7 @@ Verdict KeepApart(const View& view) {
 // Creates a slot for a listed member that has none, because its volume is lost or belonged to the
 // set that was swapped out.
 Verdict RecordListed(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr) continue;
     for (const auto* volumes : {&former.returning, &former.volumes}) {
@@ -109,7 +109,7 @@ Verdict RecordListed(const View& view) {
 }
 
 Verdict RestartFormerMembers(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   if (former.returning.empty()) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (!member.leaving || view.list_known() || !IsAmong(former.returning, member.volume()))
@@ -165,7 +165,7 @@ Verdict StopAllPods(const View& view) {
 // never have run alone. It then cannot serve without the others, so it is not possible to switch
 // back to it.
 model::FormerMembers SwapMemberSets(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   model::FormerMembers next;
   next.since = view.now();
   next.undone = true;
@@ -218,7 +218,7 @@ Verdict RevertToFormerMembers(const View& view) {
 }  // namespace
 
 Verdict UndoRecovery(const View& view) {
-  const model::FormerMembers& former = view.desired().history.former;
+  const model::FormerMembers& former = view.desired().history.old_members;
   if (!view.formed() || view.desired().history.order || former.voters == 0) return std::nullopt;
   if (Verdict apart = KeepApart(view)) return apart;
   Verdict change = RevertToFormerMembers(view);

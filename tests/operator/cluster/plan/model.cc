@@ -110,7 +110,7 @@ std::uint16_t Model::FreshUid(const MemberState& member, std::uint16_t taken) {
   const bool is_meant = (late.names >> member.name & 1U) != 0;
   std::uint16_t uid = 1;
   const auto is_on_record = [&] {
-    return variant().desired.history.former.Has(UidText('v', member.name, uid));
+    return variant().desired.history.old_members.Has(UidText('v', member.name, uid));
   };
   while (uid == taken || (is_meant && uid == late.uid) || is_on_record()) ++uid;
   return uid;

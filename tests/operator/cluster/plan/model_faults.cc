@@ -176,7 +176,7 @@ bool Model::BringMachinesBack() {
 
 bool Model::UndoRecovery() {
   const std::string key(api::kAnnotationUndoRecovery);
-  if (variant().desired.history.former.voters == 0) return false;
+  if (variant().desired.history.old_members.voters == 0) return false;
   if (variant().cluster.meta.annotations.contains(key)) return false;
   Edit(kUndoEdit,
        [&](api::EtcdCluster& cluster) { cluster.meta.annotations[key] = cluster.meta.uid; });

@@ -165,7 +165,7 @@ void Model::LeaveBehind(const MemberState& alone) {
 // A server starts with data that was left behind, and has the member list from that time.
 bool Model::SwapMemberSets(const MemberState& starting) {
   const std::string uid = UidText('v', starting.name, starting.volume.uid);
-  if (starting.volume.era == kForgotten || variant().desired.history.former.Has(uid)) {
+  if (starting.volume.era == kForgotten || variant().desired.history.old_members.Has(uid)) {
     Violate("a member was started on a volume that was left behind", starting.name);
     return false;
   }

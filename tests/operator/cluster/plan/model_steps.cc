@@ -136,7 +136,7 @@ template <>
 bool Model::Act(const AdoptVolume& step, bool fresh) {
   MemberState* member = WithClaim(step.uid);
   if (member == nullptr) return true;
-  const auto& returning = variant().desired.history.former.returning;
+  const auto& returning = variant().desired.history.old_members.returning;
   const bool returns =
       std::ranges::find(returning, step.uid, &model::FormerVolume::uid) != returning.end();
   if (fresh && member->volume.kept_for == 0 && !returns) {
@@ -211,7 +211,7 @@ bool Model::Act(const CreatePod& step, bool fresh) {
   }
   if (!forms && IsPast(FormationOf(step.cluster_id))) return false;
   if (!forms &&
-      variant().desired.history.former.Has(UidText('v', member->name, member->volume.uid)))
+      variant().desired.history.old_members.Has(UidText('v', member->name, member->volume.uid)))
     return false;
   PodState pod;
   pod.uid = FreshUid(*member, 0);
@@ -466,7 +466,7 @@ bool Model::Act(const RecordFormerMembers& step, bool fresh) {
   api::EtcdCluster cluster = variant().cluster;
   api::Labels& annotations = cluster.meta.annotations;
   model::History history = variant().desired.history;
-  history.former = step.record;
+  history.old_members = step.record;
   model::Apply(cluster, model::WriteHistory(history));
   if (step.takes_over) {
     annotations.erase(std::string(api::kAnnotationUndoRecovery));

@@ -77,7 +77,7 @@ class Scene {
     }
     const auto* others = plan.step() ? std::get_if<RecordFormerMembers>(plan.step()) : nullptr;
     if (others && cluster_.others_on_record()) {
-      desired_.history.former = others->record;
+      desired_.history.old_members = others->record;
       plan = MakePlan(desired_, observed_, kNow);
     }
     std::string text = Describe(plan);

@@ -259,15 +259,15 @@ std::vector<model::FormerVolume> SceneCluster::VolumesOf(const std::string& name
 
 // The cluster was recovered without these members an hour ago.
 void SceneCluster::LeaveBehind(const std::string& names, std::int32_t voters) {
-  desired_.history.former.voters = voters;
-  desired_.history.former.volumes = VolumesOf(names);
-  desired_.history.former.since = kNow - minutes(60);
+  desired_.history.old_members.voters = voters;
+  desired_.history.old_members.volumes = VolumesOf(names);
+  desired_.history.old_members.since = kNow - minutes(60);
 }
 
 // These members have been serving again since then.
 void SceneCluster::BringBack(const std::string& names) {
-  desired_.history.former.undone = true;
-  desired_.history.former.returning = VolumesOf(names);
+  desired_.history.old_members.undone = true;
+  desired_.history.old_members.returning = VolumesOf(names);
 }
 
 // BeginAnew was the last step.

@@ -182,7 +182,7 @@ Word SymbolTable::Put(api::EtcdCluster cluster) {
   made->restore_pending = made->desired.history.order.has_value();
   made->may_recover = cluster.spec.repair.quorum_loss == api::Automation::kAuto ||
                       cluster.meta.annotations.contains(std::string(api::kAnnotationRecover));
-  const model::FormerMembers& former = made->desired.history.former;
+  const model::FormerMembers& former = made->desired.history.old_members;
   made->swaps_member_sets =
       !former.returning.empty() ||
       cluster.meta.annotations.contains(std::string(api::kAnnotationUndoRecovery));
