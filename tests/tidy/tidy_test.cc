@@ -103,7 +103,7 @@ const std::map<std::string, std::set<std::string>> kVendorOwners = {
     {"cctz/", {"operator/schedule"}},
     {"CLI/", {"operator/config"}},
     {"zstd", {"backup/codec"}},
-    {"zlib.h", {"server/rpc", "server/process", "backup/codec"}},
+    {"zlib.h", {"foundation/base", "server/process"}},
     {"yaml-cpp/", {"server/config", "operator/kube"}},
 };
 
