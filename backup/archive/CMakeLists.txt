@@ -5,4 +5,4 @@ quorate_library(backup_archive
     restore_plan.cc revision_digest.cc segment_fetcher.cc
     segment_keys.cc store_contents.cc store_pool.cc store_query.cc
   USES base etcdclient io backup_codec backup_contract backup_objectstore backup_snapshot
-  LINKS vendor::json)
+  LINKS vendor::json vendor::prometheus)

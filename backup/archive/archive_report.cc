@@ -1,5 +1,8 @@
 #include "backup/archive/archive_report.h"
 
+#include <prometheus/metric_family.h>
+#include <prometheus/text_serializer.h>
+
 #include <algorithm>
 #include <limits>
 #include <nlohmann/json.hpp>
@@ -57,10 +60,22 @@ std::string PrintReport(const Json& json) {
   return DumpJson(json) + "\n";
 }
 
-void AddMetric(std::string& text, const std::string& name, const std::string& type,
-               const std::string& help, const Json& value) {
-  text += "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n" + name + " " +
-          DumpJson(value) + "\n";
+using MetricFamilies = std::vector<prometheus::MetricFamily>;
+
+prometheus::ClientMetric& AddMetric(MetricFamilies& families, const char* name, const char* help,
+                                    prometheus::MetricType type) {
+  families.push_back({name, help, type, {}});
+  return families.back().metric.emplace_back();
+}
+
+void AddGauge(MetricFamilies& families, const char* name, const char* help, auto value) {
+  AddMetric(families, name, help, prometheus::MetricType::Gauge).gauge.value =
+      static_cast<double>(value);
+}
+
+void AddCounter(MetricFamilies& families, const char* name, const char* help, auto value) {
+  AddMetric(families, name, help, prometheus::MetricType::Counter).counter.value =
+      static_cast<double>(value);
 }
 
 }  // namespace
@@ -96,28 +111,26 @@ std::string ToJson(const ArchiveProgress& progress, snapshot::ArchiveTime now,
 
 std::string ToMetrics(const ArchiveProgress& progress, snapshot::ArchiveTime now,
                       const std::optional<CopyProgress>& copy) {
-  std::string text;
+  MetricFamilies families;
   if (const auto lag = LagOf(progress.complete_until, now)) {
-    AddMetric(text, "quorate_archive_lag_seconds", "gauge",
-              "Seconds since the archive last contained every change of the cluster.", *lag);
+    AddGauge(families, "quorate_archive_lag_seconds",
+             "Seconds since the archive last contained every change of the cluster.", *lag);
   }
-  AddMetric(text, "quorate_archive_revision", "gauge", "The last archived revision.",
-            progress.revision);
-  AddMetric(text, "quorate_archive_cluster_revision", "gauge",
-            "The last revision that the cluster reported.", progress.cluster_revision);
-  AddMetric(text, "quorate_archive_segments_total", "counter", "Segments stored.",
-            progress.segments);
-  AddMetric(text, "quorate_archive_stored_bytes_total", "counter", "Bytes of stored segments.",
-            progress.stored_bytes);
-  AddMetric(text, "quorate_archive_failures_total", "counter",
-            "Failed requests to the cluster or the store.", progress.failures);
+  AddGauge(families, "quorate_archive_revision", "The last archived revision.", progress.revision);
+  AddGauge(families, "quorate_archive_cluster_revision",
+           "The last revision that the cluster reported.", progress.cluster_revision);
+  AddCounter(families, "quorate_archive_segments_total", "Segments stored.", progress.segments);
+  AddCounter(families, "quorate_archive_stored_bytes_total", "Bytes of stored segments.",
+             progress.stored_bytes);
+  AddCounter(families, "quorate_archive_failures_total",
+             "Failed requests to the cluster or the store.", progress.failures);
   if (const auto lag = copy ? LagOf(copy->complete_until, now) : std::nullopt) {
-    AddMetric(
-        text, "quorate_archive_copy_lag_seconds", "gauge",
+    AddGauge(
+        families, "quorate_archive_copy_lag_seconds",
         "Seconds since the copy in the second store last contained every change of the cluster.",
         *lag);
   }
-  return text;
+  return prometheus::TextSerializer().Serialize(families);
 }
 
 std::string ToJson(const std::vector<RecoveryRange>& ranges) {

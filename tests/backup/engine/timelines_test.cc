@@ -177,5 +177,14 @@ TEST(TimelineContractTest, ReadsWhatItWritesAndRefusesBadInput) {
   }
 }
 
+TEST(ArchiveMetricsTest, ARestoredClustersRevisionIsExact) {
+  archive::ArchiveProgress progress;
+  progress.revision = 3'000'000'481;
+  progress.segments = 2;
+  const std::string text = archive::ToMetrics(progress, {}, std::nullopt);
+  EXPECT_THAT(text, testing::HasSubstr(" gauge\nquorate_archive_revision 3000000481\n"));
+  EXPECT_THAT(text, testing::HasSubstr(" counter\nquorate_archive_segments_total 2\n"));
+}
+
 }  // namespace
 }  // namespace quorate::backup
