@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_text.h"
 #include "operator/api/names.h"
 #include "operator/api/pod_shape.h"
@@ -36,11 +37,6 @@ const std::string* MergeKeyOf(const std::string& list) {
       {"volumeDevices", "devicePath"}};
   const auto found = kKeys.find(list);
   return found == kKeys.end() ? nullptr : &found->second;
-}
-
-std::string StringField(const Json& object, const char* field) {
-  const auto found = object.find(field);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
 
 void MergeItems(Json& base, const Json& more, const std::string& list, const std::string& key) {

@@ -5,6 +5,7 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::op::backup_plan {
@@ -39,10 +40,7 @@ RunReport ParseReport(std::string_view text) {
   RunReport report;
   const nlohmann::json json = ParseJson(text);
   if (!json.is_object()) return report;
-  const auto string = [&](const char* key) {
-    const auto found = json.find(key);
-    return found != json.end() && found->is_string() ? found->get<std::string>() : std::string();
-  };
+  const auto string = [&](const char* key) { return StringField(json, key); };
   const auto number = [&](const char* key) {
     const auto found = json.find(key);
     return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>()

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/json_text.h"
+#include "foundation/base/text_codec.h"
 #include "foundation/io/clock.h"
 
 namespace quorate::op::kube {

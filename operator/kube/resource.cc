@@ -1,5 +1,7 @@
 #include "operator/kube/resource.h"
 
+#include "foundation/base/text_codec.h"
+
 namespace quorate::op::kube {
 namespace {
 
@@ -9,20 +11,6 @@ void AppendSegment(std::string& path, std::string_view segment) {
 }
 
 }  // namespace
-
-std::string PercentEncode(std::string_view text, std::string_view keep) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-                          (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_' || c == '~' ||
-                          keep.find(c) != std::string_view::npos;
-    const auto byte = static_cast<unsigned char>(c);
-    encoded +=
-        is_plain ? std::string{c} : std::string{'%', kDigits[byte >> 4U], kDigits[byte & 0xFU]};
-  }
-  return encoded;
-}
 
 std::string Resource::ApiVersion() const {
   if (group.empty()) return std::string(version);

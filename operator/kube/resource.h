@@ -88,7 +88,5 @@ inline constexpr Resource kEtcdFleets{kQuorateGroup, kQuorateVersion, "etcdfleet
 inline constexpr Resource kEtcdRoles{kQuorateGroup, kQuorateVersion, "etcdroles", "EtcdRole"};
 
 }  // namespace resources
-// Escapes all but the unreserved characters of a URL, and those in `keep`.
-std::string PercentEncode(std::string_view text, std::string_view keep = "");
 
 }  // namespace quorate::op::kube

@@ -87,14 +87,6 @@ bool HasFailed(const View& view, const PodFacts& pod) {
   return age >= kServesWithin + SnapshotTime(view);
 }
 
-bool AwaitsApproval(const View& view) {
-  if (view.spec().update.policy == api::Automation::kAuto) return false;
-  if (!view.list_known() && HasUnapprovedUpdate(view.desired())) return true;
-  return std::ranges::any_of(PausedDisruptions(view), [](const auto& paused) {
-    return paused.hold.wait_reason == api::WaitReason::kUpdateApproval;
-  });
-}
-
 }  // namespace
 
 const MemberView* FindFailedCanary(const View& view) {
@@ -126,7 +118,8 @@ api::UpdateStatus NextUpdate(const View& view) {
     record = {.served = record.served, .served_spec = record.served_spec};
   }
   record.expired_approval = NextExpiredApproval(view);
-  record.awaited_approval = AwaitsApproval(view) ? UpdateApprovalId(view) : "";
+  const auto awaited = UpdateChoice(view);
+  record.awaited_approval = awaited ? awaited->id : "";
   record.pending_backup = PendingBackup(view.observed());
   record.tasks = AdmitTasks(view);
   if (IsServed(view)) {

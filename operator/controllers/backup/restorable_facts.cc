@@ -5,13 +5,13 @@
 
 #include "backup/contract/contract.h"
 #include "operator/api/etcd_restore.h"
-#include "operator/api/release.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/abandoned_backups.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -20,12 +20,6 @@ namespace resources = kube::resources;
 
 constexpr api::Duration kRenewAfterDefault = std::chrono::hours(24);
 constexpr api::Duration kRenewAfterMin = std::chrono::minutes(1);
-
-// An older quoratectl refuses --newest.
-bool CanReplayToNewest(const api::ClusterSpec& spec) {
-  return spec.server == api::ServerKind::kEtcd ||
-         api::ReleaseOf(spec.version) >= api::Release{0, 4, 0};
-}
 
 Status AddRenewalFacts(kube::Reader& cached, const api::EtcdBackup& backup,
                        backup_plan::RestorableFacts& facts) {
@@ -38,8 +32,9 @@ Status AddRenewalFacts(kube::Reader& cached, const api::EtcdBackup& backup,
     return {};
   const api::EtcdCluster cluster = TRY(ReadCluster(cached, *object));
   const auto& archive = cluster.spec.archive;
-  facts.with_archive =
-      archive && archive->store_ref == backup.spec.store_ref && CanReplayToNewest(cluster.spec);
+  // An older quoratectl refuses --newest.
+  facts.with_archive = archive && archive->store_ref == backup.spec.store_ref &&
+                       model::UsesResolver(cluster.spec, {});
   for (const auto& schedule :
        TRY(ListObjects<api::EtcdBackupSchedule>(cached, resources::kEtcdBackupSchedules, ns))) {
     const auto& wanted = schedule.spec.verification;
