@@ -75,6 +75,26 @@ Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store
   return std::optional(TRY(ReadVersion(store, folder, *version, find_key, sealed_only)));
 }
 
+Result<NewestManifests> ReadNewestManifests(objectstore::ObjectStore& store,
+                                            const std::string& folder, const FindKey& find_key,
+                                            bool sealed_only) {
+  const auto versions = ListVersions(store, folder);
+  if (!versions.ok() && failure::IsTransient(versions.error())) return versions.error();
+  if (!versions.ok()) return NewestManifests{.obstacle = versions.error()};
+  NewestManifests newest;
+  for (auto version = versions->rbegin(); version != versions->rend() && !newest.json; ++version) {
+    const auto json = ReadVersion(store, folder, *version, find_key, sealed_only);
+    if (json.ok()) {
+      newest.json = *json;
+    } else if (failure::IsTransient(json.error())) {
+      return json.error();
+    } else if (!newest.obstacle) {
+      newest.obstacle = json.error();
+    }
+  }
+  return newest;
+}
+
 Status DeleteManifests(objectstore::ObjectStore& store, const std::string& folder) {
   for (const snapshot::ArchiveTime version : TRY(ListVersions(store, folder)))
     TRY(store.Delete(KeyOfManifests(folder, version)));

@@ -26,6 +26,16 @@ Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store
                                                  snapshot::ArchiveTime time,
                                                  const FindKey& find_key, bool sealed_only);
 
+struct NewestManifests {
+  std::optional<std::string> json{};  // of the newest version that can be read
+  std::optional<Error> obstacle{};    // why that is not the newest version
+};
+
+// Errors: only transient ones.
+Result<NewestManifests> ReadNewestManifests(objectstore::ObjectStore& store,
+                                            const std::string& folder, const FindKey& find_key,
+                                            bool sealed_only);
+
 Status DeleteManifests(objectstore::ObjectStore& store, const std::string& folder);
 
 }  // namespace quorate::backup::archive

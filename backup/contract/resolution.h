@@ -29,6 +29,13 @@ inline constexpr const char* kStartAboveStoreVariable = "QUORATE_START_ABOVE_STO
 // For `save` and `archive`: a Kubernetes List with the cluster's manifests, which is stored beside
 // its backups.
 inline constexpr const char* kManifestsVariable = "QUORATE_MANIFESTS";
+// For `restore`: an account record, which may be "{}". The restore drops its deleted users and
+// roles, and those of the stored manifests.
+inline constexpr const char* kDeletedAccountsVariable = "QUORATE_DELETED_ACCOUNTS";
+// An EtcdCluster's account record is a JSON object with these lists of names.
+inline constexpr const char* kAccountsAnnotation = "quorate.dev/accounts";
+inline constexpr const char* kDeletedUsersField = "deletedUsers";
+inline constexpr const char* kDeletedRolesField = "deletedRoles";
 
 // Report fields; their values are strings. Of `restore`: the last restored revision, exactly, and
 // the revision after the bump.

@@ -108,7 +108,8 @@ Status BuildMember(io::ChecksummedDisk& disk, std::string_view path, const Resto
                                 kTerm,
                                 options.bump_revision,
                                 options.later,
-                                options.bumped_revision_min};
+                                options.bumped_revision_min,
+                                options.dropped_accounts};
   const Revisions revisions =
       TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes, options.may_move_file));
   restored.revision = revisions.latest;

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/offline/account_names.h"
 #include "backup/offline/completeness.h"
 #include "backup/offline/later_history.h"
 #include "foundation/io/checksummed_disk.h"
@@ -49,6 +50,7 @@ struct RestoreOptions {
   // later backup meets the gaps.
   bool allow_incomplete = false;
   std::int64_t bumped_revision_min = 0;  // a bump raises the revision at least to this one
+  AccountNames dropped_accounts{};       // left out; the other users lose these roles
 };
 
 struct Restored {

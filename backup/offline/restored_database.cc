@@ -12,6 +12,7 @@
 #include "backup/offline/newest_changes.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/fields.h"
+#include "proto/auth.pb.h"
 #include "server/bolt/reader.h"
 #include "server/bolt/writer.h"
 #include "server/mvcc/revision_id.h"
@@ -90,9 +91,11 @@ class Rewrite {
     if (name == "members") return WriteMembers();
     if (name == "meta") return WriteMeta();
     if (name == "key") return history_ == History::kKeep ? KeepHistory() : WriteHistory();
+    if (name == "authUsers") return WriteUsers();
     if (name == "lease" && changes_.later != nullptr) return WriteLeases();
     return ForEach(name, [&](std::string_view key, std::string_view value) -> Status {
       if (name == "alarm" && IsNoSpace(key)) return {};
+      if (name == "authRoles" && changes_.dropped_accounts.roles.contains(key)) return {};
       if (name == "auth" && key == "authRevision" && value.size() == 8 &&
           changes_.later != nullptr) {
         changes_.later->NoteAuthRevision(static_cast<std::int64_t>(ReadBigEndian64(value)));
@@ -107,6 +110,24 @@ class Rewrite {
     server::bolt::Cursor cursor(source_, *bucket);
     while (TRY(cursor.Next())) TRY(visit(cursor.key(), cursor.value()));
     return {};
+  }
+
+  // A user who kept the name of a dropped role would get the next role with that name.
+  Status WriteUsers() {
+    const AccountNames& dropped = changes_.dropped_accounts;
+    return ForEach("authUsers", [&](std::string_view name, std::string_view record) -> Status {
+      if (dropped.users.contains(name)) return {};
+      if (dropped.roles.empty()) return out_.Put(name, record);
+      authpb::User user;
+      if (!user.ParseFromString(std::string(record)))
+        return Error{Code::kDataLoss, "malformed user " + ToHex(name) + " in snapshot"};
+      const auto granted = user.roles();
+      user.clear_roles();
+      for (const std::string& role : granted) {
+        if (!dropped.roles.contains(role)) user.add_roles(role);
+      }
+      return out_.Put(name, user.SerializeAsString());
+    });
   }
 
   Status WriteMembers() {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/offline/account_names.h"
 #include "backup/offline/later_history.h"
 #include "foundation/io/disk.h"
 #include "server/membership/member.h"
@@ -20,6 +21,7 @@ struct DatabaseChanges {
   std::uint64_t bump_revision = 0;  // 0: no change
   LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
   std::int64_t bumped_revision_min = 0;
+  AccountNames dropped_accounts{};
 };
 
 struct Revisions {

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
+#include "backup/restore/deleted_accounts.h"
 #include "backup/restore/restore.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/restore_receipt.h"
@@ -92,14 +94,26 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
                          backup::snapshot::SuccessReport(source->entry.location, manifest, more));
 }
 
-// Clients may have seen revisions that never reached the store, so a margin is added.
-Status StartAboveStore(const BackupRun& run, backup::objectstore::ObjectStore& store,
-                       const Source& source, const backup::archive::StoreContents& target,
-                       backup::offline::RestoreOptions& options) {
-  constexpr std::int64_t kMargin = 1'000'000'000;
-  if (run.Variable(backup_contract::kStartAboveStoreVariable) != "true") return {};
-  std::int64_t highest =
-      std::max(source.Restored().revision, backup::archive::HighestRevision(target));
+// What the store has of all clusters that have had the name of the source or of the target.
+struct RelatedClusters {
+  std::vector<backup::snapshot::Entry> backups;
+  std::int64_t highest_revision = 0;
+};
+
+Result<RelatedClusters> ReadRelatedClusters(const BackupRun& run,
+                                            backup::objectstore::ObjectStore& store,
+                                            const Source& source,
+                                            const backup::archive::StoreContents& target) {
+  RelatedClusters related{{}, source.Restored().revision};
+  const auto add = [&](const backup::archive::StoreContents& contents) {
+    related.highest_revision =
+        std::max(related.highest_revision, backup::archive::HighestRevision(contents));
+    for (const backup::snapshot::Entry& entry : contents.entries) {
+      if (!contents.foreign.contains(backup::snapshot::FolderAbove(entry.location)))
+        related.backups.push_back(entry);
+    }
+  };
+  add(target);
   // The restored timeline may be in another folder than its base backup.
   std::set<std::string> folders;
   for (const std::string& own :
@@ -112,8 +126,14 @@ Status StartAboveStore(const BackupRun& run, backup::objectstore::ObjectStore& s
   for (const std::string& folder : folders) {
     const auto contents = backup::archive::ReadContents(store, folder);
     if (!contents.ok() && contents.error().code != Code::kPermissionDenied) return contents.error();
-    if (contents.ok()) highest = std::max(highest, backup::archive::HighestRevision(*contents));
+    if (contents.ok()) add(*contents);
   }
+  return related;
+}
+
+// Clients may have seen revisions that never reached the store, so a margin is added.
+Status StartAbove(std::int64_t highest, backup::offline::RestoreOptions& options) {
+  constexpr std::int64_t kMargin = 1'000'000'000;
   if (highest > std::numeric_limits<std::int64_t>::max() / 2) {
     return backup::failure::BadArguments(
         "the store names revision " + std::to_string(highest) +
@@ -122,6 +142,27 @@ Status StartAboveStore(const BackupRun& run, backup::objectstore::ObjectStore& s
   options.bump_revision = std::max<std::uint64_t>(options.bump_revision, kMargin);
   options.mark_compacted = true;
   options.bumped_revision_min = highest + kMargin;
+  return {};
+}
+
+// These options depend on what the store holds now, so members that are restored one by one could
+// get different data. They are for the operator, which restores one member and lets the others
+// join.
+Status AddOptionsFromStore(BackupRun& run, cli::Session& session,
+                           backup::objectstore::ObjectStore& store, const Source& source,
+                           const backup::archive::StoreContents& target,
+                           backup::offline::RestoreOptions& options) {
+  const bool starts_above = run.Variable(backup_contract::kStartAboveStoreVariable) == "true";
+  const std::string record = run.Variable(backup_contract::kDeletedAccountsVariable);
+  if (!starts_above && record.empty()) return {};
+  const RelatedClusters related = TRY(ReadRelatedClusters(run, store, source, target));
+  if (starts_above) TRY(StartAbove(related.highest_revision, options));
+  if (record.empty()) return {};
+  const auto deleted =
+      TRY(backup::restore::FindDeletedAccounts(store, source, related.backups, run.Keys(), record));
+  for (const Error& obstacle : deleted.obstacles)
+    session.err() << "deleted users and roles may be restored: " << obstacle.message << "\n";
+  options.dropped_accounts = deleted.names;
   return {};
 }
 
@@ -149,8 +190,8 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   if (!source.ok()) return run.Failed(source.error());
   const auto cluster = ReadTargetCluster(run, store);
   if (!cluster.ok()) return run.Failed(cluster.error());
-  const Status raised = StartAboveStore(run, store, *source, *cluster, options);
-  if (!raised.ok()) return run.Failed(raised.error());
+  const Status added = AddOptionsFromStore(run, session, store, *source, *cluster, options);
+  if (!added.ok()) return run.Failed(added.error());
   options.later = source->later.get();
   const auto result = [&] {
     cli::ProgressLine progress(session, "Restoring");

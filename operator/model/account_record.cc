@@ -2,13 +2,20 @@
 
 #include <nlohmann/json.hpp>
 
+#include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
 #include "operator/model/encryption.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::model {
+
+using backup_contract::kDeletedRolesField;
+using backup_contract::kDeletedUsersField;
+
 namespace {
+
+static_assert(std::string_view(kAnnotationAccounts) == backup_contract::kAccountsAnnotation);
 
 constexpr std::size_t kAccountRecordBytesMax = 32768;  // as in the CRD
 
@@ -17,8 +24,8 @@ std::optional<AccountRecord> ParseAccountRecord(const std::string& text) {
   if (!json.is_object()) return std::nullopt;
   AccountRecord record;
   for (const auto& [key, value] : json.items()) {
-    if (key == "deletedUsers" || key == "deletedRoles") {
-      auto& names = key == "deletedUsers" ? record.deleted_users : record.deleted_roles;
+    if (key == kDeletedUsersField || key == kDeletedRolesField) {
+      auto& names = key == kDeletedUsersField ? record.deleted_users : record.deleted_roles;
       for (const nlohmann::json& name : value) {
         if (!name.is_string()) return std::nullopt;
         names.push_back(name.get<std::string>());
@@ -48,8 +55,8 @@ std::string FormatAccountRecord(AccountRecord record) {
   if (!record.version.empty()) json["version"] = record.version;
   if (record.changed) json["changed"] = api::FormatTime(*record.changed);
   while (true) {
-    json["deletedUsers"] = record.deleted_users;
-    json["deletedRoles"] = record.deleted_roles;
+    json[kDeletedUsersField] = record.deleted_users;
+    json[kDeletedRolesField] = record.deleted_roles;
     std::string text = DumpJson(json);
     if (text.size() <= kAccountRecordBytesMax || !record.has_deletions()) return text;
     auto& names = record.deleted_users.size() > record.deleted_roles.size() ? record.deleted_users

@@ -1,9 +1,9 @@
 // AccountRecord: the users and roles that the operator has deleted, and when accounts last changed.
 //
-// A restore brings back the accounts of its backup, because the archive has only keys. So the
-// operator deletes these names again whenever the cluster gets other data, and takes a backup after
-// a change. The record is an annotation of the EtcdCluster. The status has a copy, because
-// `kubectl replace` removes annotations.
+// A backup has the accounts of its time, and the archive has only keys. So a restore drops these
+// names, and the operator takes a backup after a change. It also deletes them whenever the cluster
+// gets other data, for old volumes and for an older quoratectl. The record is an annotation of the
+// EtcdCluster. The status has a copy, because `kubectl replace` removes annotations.
 //
 // Thread: pure.
 #pragma once

@@ -6,6 +6,7 @@
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/replace.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/certificate_access.h"
@@ -17,6 +18,7 @@
 #include "operator/cluster/act/store_access.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/kube/resource.h"
+#include "operator/model/account_record.h"
 #include "operator/model/encryption.h"
 #include "operator/model/restore_target.h"
 #include "operator/model/urls.h"
@@ -140,6 +142,11 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
   };
   set(backup_contract::kTargetClusterVariable, desired.ns() + "/" + desired.name());
   set(backup_contract::kStartAboveStoreVariable, "true");
+  const model::AccountRecord accounts = model::AccountRecordOf(desired.cluster);
+  // The kubelet would expand "$(NAME)" and "$$" in a name.
+  set(backup_contract::kDeletedAccountsVariable,
+      ReplaceAll(model::FormatAccountRecord({accounts.deleted_users, accounts.deleted_roles}), "$",
+                 "$$"));
   set(backup_contract::kTimelinesVariable,
       model::TimelinesForSource(desired.cluster, context.observed.restore.path));
   AddStoreAccess(store.spec, pod_spec, container);

@@ -48,7 +48,8 @@ class BackupTest : public testing::Test {
          {"AWS_SECRET_ACCESS_KEY", secret.empty() ? MinioServer::kSecretKey : secret},
          {"TMPDIR", scratch_.path()},
          {"QUORATE_TIMELINES", timelines_},
-         {"QUORATE_MANIFESTS", R"({"kind":"List"})"},
+         {"QUORATE_MANIFESTS", manifests_},
+         {"QUORATE_DELETED_ACCOUNTS", deleted_accounts_},
          {"QUORATE_TARGET_CLUSTER", target_cluster_}});
   }
   void Upload(const std::string& file, const std::string& key) {
@@ -65,6 +66,8 @@ class BackupTest : public testing::Test {
   test::ScratchDirectory scratch_;
   std::string report_ = scratch_.path() + "/report";
   std::string timelines_;
+  std::string manifests_ = R"({"kind":"List"})";
+  std::string deleted_accounts_;
   std::string target_cluster_;
   std::unique_ptr<MinioServer> minio_;
   std::unique_ptr<EtcdServer> etcd_;
@@ -271,6 +274,38 @@ TEST_F(BackupTest, RetainKeepsTheNewest) {
   const std::string left = Backup({"list"}).out;
   EXPECT_EQ(std::count(left.begin(), left.end(), '\n'), 2);
   EXPECT_THAT(left, testing::Not(testing::HasSubstr("Z-23-")));
+}
+
+// A cluster that was re-created from a hand-written manifest got its deleted users back.
+TEST_F(BackupTest, ARestoreDropsTheAccountsThatWereDeletedSinceTheBackup) {
+  for (const char* user : {"root", "ann", "bob", "eve", "joe"})
+    Etcdctl({"user", "add", user, "--no-password"});
+  for (const char* role : {"admin", "reader"}) {
+    Etcdctl({"role", "add", role});
+    Etcdctl({"user", "grant-role", "ann", role});
+  }
+  const auto save = [&](const std::string& uid, const std::string& record) {
+    manifests_ =
+        R"({"items":[{"metadata":{"annotations":{"quorate.dev/accounts":")" + record + R"("}}}]})";
+    EXPECT_EQ(
+        Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=" + uid})
+            .exit,
+        0);
+  };
+  save("u", R"({\"deletedUsers\":[\"eve\",\"root\"],\"deletedRoles\":[\"admin\"]})");
+  save("recreated", R"({\"deletedUsers\":[\"bob\"]})");
+  deleted_accounts_ = R"({"deletedUsers":["joe"]})";
+  const std::string data = "--data-dir=" + scratch_.path() + "/data";
+  const auto restored = Backup({"restore", "ns/db/u/latest", data});
+  ASSERT_EQ(restored.exit, 0) << restored.err;
+
+  const std::string hash = HashOf(etcd_->endpoint(), "22");
+  etcd_ = std::make_unique<EtcdServer>(Part("etcd"), std::vector<std::string>{data});
+  ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
+  EXPECT_EQ(Etcdctl({"user", "list"}).out, "ann\nroot\n");
+  EXPECT_EQ(Etcdctl({"role", "list"}).out, "reader\n");
+  EXPECT_EQ(Etcdctl({"user", "get", "ann"}).out, "User: ann\nRoles: reader\n");
+  EXPECT_EQ(HashOf(etcd_->endpoint(), "22"), hash);
 }
 
 }  // namespace

@@ -5,12 +5,14 @@
 
 #include "backup/archive/cluster_manifests.h"
 #include "backup/objectstore/directory_store.h"
+#include "backup/restore/deleted_accounts.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/object_names.h"
 #include "ctl/backup_commands/commands.h"
 #include "ctl/cli/session.h"
 #include "tests/backup/engine/backup_world.h"
 #include "tests/backup/engine/no_progress.h"
+#include "tests/sim/disk.h"
 
 namespace quorate::backup {
 namespace {
@@ -343,6 +345,33 @@ TEST_F(ResolverTest, ManifestsAreStoredOncePerVersionAndKey) {
   EXPECT_THAT(world_.bucket.objects.at(versions[1].key), Not(HasSubstr("List")));
   EXPECT_EQ(*read(world_.Now()), world_.options.manifests);
   EXPECT_EQ(read({}).error().reason, "NotEncrypted");
+}
+
+TEST_F(ResolverTest, DeletedAccountsComeFromTheNewestReadableManifestsSinceTheBackup) {
+  const auto store = [&](const std::string& folder, const std::string& user) {
+    const std::string list = R"({"items":[7,{"metadata":{"annotations":{"quorate.dev/accounts":)"
+                             R"("{\"deletedUsers\":[\")" +
+                             user + R"(\"]}"}}}]})";
+    EXPECT_TRUE(archive::StoreManifests(world_.store, folder, list, {}, world_.Now()).ok());
+  };
+  store("ns/db/earlier", "ann");
+  store(BackupWorld::kFolder, "bob");
+  store(BackupWorld::kFolder, "eve");
+  world_.bucket.objects["ns/db/u/manifests/4000000000000.json"] = "garbage";
+  snapshot::Entry earlier;
+  earlier.location = "ns/db/earlier/2001" + base_.substr(base_.rfind('/') + 5);
+  restore::Source source;
+  source.entry.location = base_;
+  sim::Disk disk(1);
+  const auto find = [&](const std::string& record) {
+    return restore::FindDeletedAccounts(world_.store, source, {earlier},
+                                        codec::Keys(disk, codec::KeySource()), record);
+  };
+  const auto deleted = find("{}");
+  ASSERT_TRUE(deleted.ok()) << deleted.error().message;
+  EXPECT_THAT(deleted->names.users, testing::ElementsAre("eve"));
+  EXPECT_EQ(deleted->obstacles.size(), 1U);
+  EXPECT_EQ(find("true").error().reason, "InvalidArguments");
 }
 
 TEST_F(ResolverTest, ABackupTriesEachMemberOnce) {

@@ -227,5 +227,21 @@ TEST_F(RestoreInPlaceTest, InspectCreatesAClusterNextToTheRunningOne) {
   EXPECT_EQ(cluster_.MemberNames(), before_);
 }
 
+TEST_F(RestoreInPlaceTest, TheFirstMemberIsToldOfTheDeletedAccounts) {
+  std::string record;
+  cluster_.nodes.run_restore = [&](const Json& pod) {
+    for (const Json& variable : pod["spec"]["initContainers"][0]["env"]) {
+      if (variable["name"] == "QUORATE_DELETED_ACCOUNTS") record = kube::Text(variable, "/value");
+    }
+    return sim::EtcdWorld::Exit{0, "{}"};
+  };
+  Order("back", {{"source", {{"backupRef", {{"name", "monday"}}}}}});
+  cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [](Json& cluster) {
+    cluster["metadata"]["annotations"]["quorate.dev/accounts"] = R"({"deletedUsers":["eve$"]})";
+  });
+  for (int i = 0; i < 400 && record.empty(); ++i) Pass("back");
+  EXPECT_EQ(record, R"({"deletedRoles":[],"deletedUsers":["eve$$"]})");
+}
+
 }  // namespace
 }  // namespace quorate::op::act
