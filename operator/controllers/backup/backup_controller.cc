@@ -206,7 +206,7 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   sources.store = std::move(found.store);
   sources.settings = std::move(found.settings);
   // A person has to mend the store. The cluster may become ready by itself.
-  if (!found.problem.empty()) sources.missing = std::move(found.problem);
+  if (!found.save_problem.empty()) sources.missing = std::move(found.save_problem);
   return sources;
 }
 

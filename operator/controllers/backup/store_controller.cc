@@ -158,15 +158,16 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   const ReconcileThrottle::Timer lap(throttle_, ref);
   const api::BackupStoreStatus before = store.status;
   store.status.query.reset();
-  bool listing = false;
   bool checking = false;
   const auto backups = TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
     TRY(FollowLostKeys(live_, store, backups, Now()));
-    RefuseListing(events_, store,
-                  "EtcdBackupStore " + store.meta.name + " cannot be used: " + trouble->message);
+    if (!secrets.allows_reading) {
+      RefuseListing(events_, store,
+                    "EtcdBackupStore " + store.meta.name + " cannot be used: " + trouble->message);
+    }
     if (store.status.last_checked) {  // what a check said before does not hold any more
       const Finding unknown{ConditionStatus::kUnknown, trouble->reason, "not checked"};
       SetFindings(store, {trouble, unknown, unknown}, Now());
@@ -183,8 +184,9 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
     }
     const bool doubted = (runs_decide && summary.failing) || TRY(HasTroubledArchive(store));
     checking = TRY(Check(store, doubted));
-    listing = TRY(List(store));
   }
+  bool listing = false;
+  if (secrets.allows_reading) listing = TRY(List(store));
   SetReady(store, Now());
   SetKstatusFromReady(store.status.conditions, checking && !IsChecked(store));
   store.status.observed_generation = store.meta.generation;

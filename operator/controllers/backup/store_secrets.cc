@@ -15,6 +15,7 @@ namespace {
 struct RequiredEntry {
   std::string secret;
   std::vector<std::string> one_of;  // names of which the Secret must have one
+  bool is_for_writing = false;      // such an entry comes last
 };
 
 std::vector<RequiredEntry> RequiredEntries(const api::BackupStoreSpec& spec) {
@@ -39,7 +40,7 @@ std::vector<RequiredEntry> RequiredEntries(const api::BackupStoreSpec& spec) {
                          backup_contract::kAzureStorageSasTokenVariable}});
   }
   if (spec.encryption && !spec.encryption->keys_from) {
-    required.push_back({spec.encryption->secret_ref.name, {spec.encryption->key}});
+    required.push_back({spec.encryption->secret_ref.name, {spec.encryption->key}, true});
   }
   return required;
 }
@@ -56,16 +57,18 @@ Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupS
                                          {store.meta.namespace_name, entry.secret}));
       if (!object) {
         secrets.problem = "Secret " + entry.secret + " does not exist; create it with key " + names;
-        break;
+        return secrets;
       }
       secrets.objects[entry.secret] = *std::move(object);
     }
     const auto data = kube::TextMap(secrets.objects[entry.secret], "/data");
     if (std::ranges::none_of(entry.one_of, [&](const auto& key) { return data.contains(key); })) {
       secrets.problem = "Secret " + entry.secret + " has no key " + names + "; add it";
-      break;
+      secrets.allows_reading = entry.is_for_writing;
+      return secrets;
     }
   }
+  secrets.allows_reading = true;
   return secrets;
 }
 

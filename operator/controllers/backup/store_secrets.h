@@ -17,6 +17,8 @@ namespace quorate::op::controllers::backup {
 struct StoreSecrets {
   std::map<std::string, kube::Json> objects;  // by name; complete if `problem` is empty
   std::string problem;                        // a sentence that says what is missing
+  // At most the key for new backups is missing. A reader finds keys by their ID, under any name.
+  bool allows_reading = false;
 };
 
 Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupStore& store);

@@ -12,7 +12,8 @@ Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached,
   UsableStore found;
   const auto object = cached.Get(kube::resources::kEtcdBackupStores, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
-    found.problem = "EtcdBackupStore " + ref.name + " does not exist; create it";
+    found.problem = found.save_problem =
+        "EtcdBackupStore " + ref.name + " does not exist; create it";
     return found;
   }
   if (!object.ok()) return object.error();
@@ -20,10 +21,12 @@ Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached,
   const auto violations = api::Validate(*found.store);
   if (violations.empty()) {
     const StoreSecrets secrets = TRY(ReadStoreSecrets(live, *found.store));
-    found.problem = secrets.problem;
+    found.save_problem = secrets.problem;
+    if (!secrets.allows_reading) found.problem = secrets.problem;
     found.settings = SettingsOf(*found.store, secrets);
   } else {
-    found.problem = "EtcdBackupStore " + ref.name + ": " + api::Describe(violations);
+    found.problem = found.save_problem =
+        "EtcdBackupStore " + ref.name + ": " + api::Describe(violations);
   }
   return found;
 }

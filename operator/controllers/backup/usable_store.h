@@ -14,6 +14,7 @@ namespace quorate::op::controllers::backup {
 struct UsableStore {
   std::optional<api::EtcdBackupStore> store;
   std::string problem;            // why it cannot be used and what to do; empty if it can
+  std::string save_problem;       // the same for a new backup, which also needs the current key
   api::StoreSettings settings{};  // that a new backup gets
 };
 

@@ -129,6 +129,27 @@ TEST_F(RestorableTest, EveryWayToLoseTheKeyWithdrawsTheWord) {
   ExpectWithdrawn("KeyMissing");
 }
 
+// The backups counted as verified, but no pod that reads them could start.
+TEST_F(RestorableTest, OnlyANewBackupNeedsTheKeyUnderItsName) {
+  Encrypt();
+  TakeVerified();
+  Patch(resources::kSecrets, "sealing", R"({"data":{"k1":null,"found":"b2xk"}})");
+  EXPECT_EQ(Summary().last.last_verified_name, "b");
+
+  backup::JobRunner jobs(client_, client_, events_, "registry/quorate", api::UserIds::kFixed);
+  auto spec = jobs.MakeSpec(api::ToJson(Cluster()), "reader", nullptr);
+  spec.command = {"resolve", "default/a"};
+  EXPECT_TRUE(jobs.Start(spec, "s").value().exists());
+  PatchStore(R"({"metadata":{"annotations":{"quorate.dev/list":"1"}}})");
+  backup::StoreController listing(client_, client_, clock_, events_, "registry/quorate");
+  Run(listing, "s");
+  EXPECT_THAT(CommandOf("s-list"), HasSubstr("catalog"));
+
+  PutBackup("new");
+  Settle();
+  EXPECT_THAT(Of("new", "message"), HasSubstr("Secret sealing has no key k1"));
+}
+
 TEST_F(RestorableTest, AChangedPrefixWithdrawsTheWordUntilTheMovedBackupIsVerified) {
   TakeVerified();
   PatchStore(R"({"spec":{"s3":{"prefix":"q"}}})");
