@@ -28,6 +28,8 @@ constexpr std::chrono::seconds kArchivePollInterval{60};
 // How often a report without a significant change is written to the pod.
 constexpr std::chrono::minutes kArchiveWriteInterval{10};
 constexpr std::chrono::seconds kArchiveFirstPoll{5};
+// Until the status has a recovery window, for which a user may be waiting.
+constexpr std::chrono::seconds kArchiveStartPoll{10};
 // A lost cluster is restored to the end of its archive, so that end has to be known quickly.
 constexpr std::chrono::seconds kArchiveOutagePoll{5};
 constexpr std::chrono::seconds kArchiveBlockedRetry{30};
@@ -109,8 +111,10 @@ Result<Requeue> ArchiveController::SyncPod(const api::EtcdCluster& cluster, std:
   const bool replaceable = cluster.status.plan.operation != api::Operation::kBootstrap;
   if (replaceable && ArchiveSettingsOf(job.pod) != ArchiveSettingsOf(*wanted)) return Delete(job);
   if (!running->started) return Requeue{kArchiveFirstPoll};
-  const bool available = status::IsTrue(cluster.status.conditions, "Available");
-  return Poll(job.pod, available ? kArchivePollInterval : kArchiveOutagePoll);
+  if (!status::IsTrue(cluster.status.conditions, "Available"))
+    return Poll(job.pod, kArchiveOutagePoll);
+  const bool has_window = cluster.status.backup.first_recoverable_time.has_value();
+  return Poll(job.pod, has_window ? kArchivePollInterval : kArchiveStartPoll);
 }
 
 Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster& cluster,

@@ -238,6 +238,22 @@ TEST_F(ArchivePodTest, ItsReportIsPolledOnceAMinuteAndKeptOnThePod) {
   EXPECT_TRUE(summary.latest.has_value());
 }
 
+// The status showed the first recovery window two minutes after the base backup.
+TEST_F(ArchivePodTest, ItIsPolledMoreOftenUntilThereIsARecoveryWindow) {
+  Reconcile();
+  RunPod();
+  Report({{"needsBaseBackup", true}});
+  clock_.Advance(std::chrono::seconds(11));
+  Reconcile();
+  EXPECT_EQ(polls_, 2);
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
+    cluster["status"]["backup"]["firstRecoverableTime"] = "2023-11-14T00:00:00Z";
+  });
+  clock_.Advance(std::chrono::seconds(11));
+  Reconcile();
+  EXPECT_EQ(polls_, 2);
+}
+
 // A restore was undone. The abandoned timeline has higher revisions than the cluster has now.
 TEST_F(ArchivePodTest, ABackupOfAnAbandonedTimelineIsNoBaseBackup) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& object) {
