@@ -37,6 +37,9 @@ spec:
         - name: Verified
           type: string
           jsonPath: .status.verification.phase
+        - name: Reason
+          type: string
+          jsonPath: .status.verification.reason
         - name: Stored
           type: integer
           jsonPath: .status.storedBytes
