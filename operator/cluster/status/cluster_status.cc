@@ -153,6 +153,15 @@ void ShowAsPlanned(const MemberView& member, const PlannedDowntime& downtime,
   summary.reason = restarts ? "it is restarting as planned" : "it is waiting for the other members";
 }
 
+// After a loss, no pod or PVC is created until the user has made a choice.
+void ShowAsDown(std::vector<api::MemberSummary>& members) {
+  for (api::MemberSummary& member : members) {
+    if (member.phase == api::MemberPhase::kRecreating ||
+        member.phase == api::MemberPhase::kProvisioning)
+      member.phase = api::MemberPhase::kUnhealthy;
+  }
+}
+
 // Sets the counts and lists of members.
 void FillMembers(const View& view, const PlannedDowntime& downtime, api::ClusterStatus& status) {
   std::string oldest;
@@ -254,9 +263,11 @@ std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanSt
   if (!found.planned) return housekeeping ? progress : SentenceOf(step);
   if (plan.operation == Operation::kMigrate) return SentenceOf(step);  // it counts both clusters
   if (step.waiting_for.empty()) return progress;
-  // What waits at the gate during a restart task is a pending update, which UpdateWaits reports.
-  const bool is_restart = found.operation->status.type == api::OperationType::kRestart;
-  if (is_restart && plan.operation == Operation::kNone && plan.wait_reason) return progress;
+  // What waits at the gate during these operations is a pending update, which UpdateWaits reports.
+  const api::OperationType type = found.operation->status.type;
+  const bool keeps_spec =
+      type == api::OperationType::kRestart || type == api::OperationType::kRestore;
+  if (keeps_spec && plan.operation == Operation::kNone && plan.wait_reason) return progress;
   // The reasons of these rules only repeat the progress.
   const bool repeats = plan.operation == Operation::kRoll || plan.operation == Operation::kGrow ||
                        (plan.operation == Operation::kMove && plan.wait_reason);
@@ -468,6 +479,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   const PlannedDowntime downtime(view, plan, operation);
   if (operation) status.operation = operation->status;
   FillMembers(view, downtime, status);
+  if (plan.NeedsUser() && plan::LossOf(view)) ShowAsDown(status.members);
   Findings found = Find(view, plan, std::move(operation), downtime, status);
   if (found.planned) ShowAsPlanned(plan, downtime, status.plan);
   found.sentence = Sentence(view, plan, status.plan, found);

@@ -36,12 +36,21 @@ std::string UndoHint(const RestoreInput& input) {
          "safetyBackup.policy: Skip";
 }
 
+// What holds up the cluster's order. Its message may still be about other work, such as an update.
+std::string DescribeOrderDelay(const api::EtcdCluster& cluster) {
+  if (cluster.spec.paused || status::IsTrue(cluster.status.conditions, "Stalled"))
+    return "; " + cluster.status.message;
+  const api::PlanStatus& plan = cluster.status.plan;
+  if (plan.operation != api::Operation::kRestore || plan.waiting_for.empty()) return "";
+  return "; the cluster is waiting for " + plan.waiting_for;
+}
+
 RestoreDecision IssueOrder(const RestoreInput& input) {
   const auto order = model::HistoryOf(*input.cluster).order;
   if (order && order->restore != input.restore.meta.uid) {
-    return SetPhase(
-        input, input.restore.status.phase,
-        "waiting for EtcdRestore " + order->name + " to finish: " + input.cluster->status.message);
+    return SetPhase(input, input.restore.status.phase,
+                    "waiting for EtcdRestore " + order->name + " to finish" +
+                        DescribeOrderDelay(*input.cluster));
   }
   if (auto renewal = RenewTestRestore(input)) return *std::move(renewal);
   RestoreDecision decision =
@@ -69,9 +78,9 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::LastResto
   if (IsServing(cluster)) {
     const bool forever = input.restore.spec.keep_volumes_for.count() == 0;
     const std::string kept = forever ? "until you delete them" : "for spec.keepVolumesFor";
-    const std::string volumes =
-        !ObstacleToUndo(input) ? "the previous volumes are kept " + kept
-                               : "no usable volume is left from before, so this cannot be undone";
+    const auto obstacle = ObstacleToUndo(input);
+    const std::string volumes = obstacle ? "this cannot be undone, because " + *obstacle
+                                         : "the previous volumes are kept " + kept;
     RestoreDecision decision =
         SetPhase(input, RestorePhase::kCompleted,
                  DescribeCluster(input) + " is serving the restored data; " + volumes);
@@ -183,7 +192,9 @@ RestoreDecision DecideNext(const RestoreInput& input) {
   if (!input.invalid.empty()) return FailRestore(input, "InvalidSpec", input.invalid);
   if (!input.cluster && restore.status.phase == RestorePhase::kRestoring) {
     return FailRestore(input, "ClusterDeleted",
-                       DescribeCluster(input) + " was deleted during the restore");
+                       DescribeCluster(input) +
+                           " was deleted during the restore; to get its data back, create it again "
+                           "with spec.bootstrap.restore, or with kubectl quorate restore");
   }
   if (!input.cluster) {
     return SetPhase(input, restore.status.phase,
@@ -208,10 +219,9 @@ RestoreDecision DecideNext(const RestoreInput& input) {
   if (model::IsDone(last_restore, restore.meta.uid)) return ReportProgress(input, last_restore);
   const auto& order = history->order;
   if (order && order->restore == restore.meta.uid) {
-    const std::string& progress = input.cluster->status.message;
-    return SetPhase(input, RestorePhase::kRestoring,
-                    DescribeCluster(input) + " is stopping its members" +
-                        (progress.empty() ? "" : ": " + progress));
+    return SetPhase(
+        input, RestorePhase::kRestoring,
+        DescribeCluster(input) + " is stopping its members" + DescribeOrderDelay(*input.cluster));
   }
   for (const model::StartedRestore& started : history->started) {
     if (started.uid != restore.meta.uid || started.failure.empty()) continue;

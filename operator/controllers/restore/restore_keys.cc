@@ -138,7 +138,8 @@ RestoreDecision WriteKeys(const RestoreInput& input) {
   if (!ReportOfKeys(input, wait)) {
     if (!IsUnableToStart(input)) return wait;
     wait = FailRestore(input, kReasonBlocked,
-                       "some or all keys were not restored: " + wait.status.message);
+                       "some or all keys were not restored: " + wait.status.message +
+                           "; once the pod can start, create a new EtcdRestore with the same spec");
     wait.action = RestoreAction::kDeletePod;
     return wait;
   }

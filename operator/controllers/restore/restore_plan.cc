@@ -50,7 +50,8 @@ std::string DescribeOmissions(const RestoreInput& input) {
 std::string DescribeLoss(const RestoreInput& input, const std::optional<std::int64_t>& discarded) {
   const std::string newest = std::to_string(NewestRevision(input));
   if (discarded)
-    return " All later writes will be lost: " + std::to_string(*discarded) + " revisions so far.";
+    return " All later writes will be lost: " + std::to_string(*discarded) +
+           (*discarded == 1 ? " revision" : " revisions") + " so far.";
   if (input.live_revision)
     return " All later writes will be lost; the cluster is at revision " +
            std::to_string(*input.live_revision) + ".";

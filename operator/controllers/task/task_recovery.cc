@@ -59,7 +59,7 @@ Result<TaskResult> PlanChoice(const TaskContext& context, api::TaskStatus& statu
   status.plan = choice->description + (choice->warning.empty() ? "" : " " + choice->warning);
   if (choice->discarded_revisions > 0) {
     status.plan += " It discards " + std::to_string(*choice->discarded_revisions) +
-                   " revisions that were backed up; see status.choices of the cluster.";
+                   " of the revisions that were backed up; see status.choices of the cluster.";
   }
   return TaskResult::Again(status.plan);
 }

@@ -78,6 +78,19 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
          i.restore.spec.undo = true;
        },
        kFailed, restore::RestoreAction::kNone, "have no quorum (1 of 3)"},
+      {"completed, and the kept volumes have no quorum",
+       [](restore::RestoreInput& i) {
+         ExecuteOrder(i, "r1");
+         Serve(*i.cluster, "beef");
+         i.volumes["cafe"] = 1;
+       },
+       api::RestorePhase::kCompleted, restore::RestoreAction::kNone, "have no quorum (1 of 3)"},
+      {"the cluster is deleted",
+       [](restore::RestoreInput& i) {
+         i.restore.status.phase = kRestoring;
+         i.cluster.reset();
+       },
+       kFailed, restore::RestoreAction::kNone, "create it again"},
       {"the backup never starts",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kPending);
@@ -157,6 +170,12 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
     EXPECT_EQ(decision.action, row.action);
     EXPECT_THAT(decision.status.message, HasSubstr(row.message));
   }
+}
+
+TEST(RestoreDecisionTest, OneDiscardedRevisionIsSingular) {
+  restore::RestoreInput input = Begin();
+  input.live_revision = input.source.revision + 1;
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, HasSubstr(" 1 revision so far"));
 }
 
 TEST(RestoreDecisionTest, ThePlanCountsTheDiscardedWritesWhichDoNotChangeItsId) {

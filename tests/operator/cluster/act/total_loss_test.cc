@@ -125,6 +125,8 @@ TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
   ASSERT_EQ(Choices().size(), 2U) << Message();
   EXPECT_EQ(Choices()[0]["path"], "db/a/tuesday");
   EXPECT_EQ(Choices()[1]["discardedRevisions"], 1);
+  for (const Json& member : cluster_.Status().value("members", Json()))
+    EXPECT_EQ(member["phase"], "Unhealthy");
   EXPECT_THAT(Message(), HasSubstr("quorate.dev/approve=" + kube::Text(Choices()[0], "/id")));
 
   cluster_.api.Mutate(resources::kEtcdClusters, kLost, [](Json& object) {
@@ -348,6 +350,9 @@ TEST_F(TotalLossTest, ARestoreDoesNotApplyAnUnapprovedUpdate) {
     Pass(1);
     for (const Json& pod : cluster_.api.All(resources::kPods, "db"))
       ASSERT_THAT(pod["spec"].dump(), Not(HasSubstr("999Gi")));
+    if (RestoreField("back", "/status/phase") != "Restoring") continue;
+    EXPECT_THAT(RestoreField("back", "/status/message"),
+                Not(testing::ContainsRegex("approv|: Restoring")));
   }
   EXPECT_EQ(RestoreField("back", "/status/phase"), "Completed");
   Approve(Choices().at(0));
