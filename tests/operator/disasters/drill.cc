@@ -299,8 +299,18 @@ void Drill::CheckNewDatabase() {
   if (model_.Includes(before, last_write_) && last_write_ >= expected.at_least)
     return Count(expected.event +
                  (is_restored ? ": newest, from the store" : ": newest, from a volume"));
-  if (expected.warning.empty())
-    Fail(result + " instead of " + Describe(expected.at_least) + ", without a warning");
+  const auto warns = [&](const char* text) {
+    return expected.warning.find(text) != std::string::npos;
+  };
+  if (!model_.Includes(before, last_write_) && !warns("an earlier restore or recovery discarded"))
+    Fail(result + ", which was abandoned, but the warning is: " + expected.warning);
+  const bool names_newer_data =
+      warns("loses less") ||
+      (expected.at_least == expected.on_volume ? warns("may have newer data")
+                                               : warns("EtcdBackupStore s may have newer data"));
+  if (last_write_ < expected.at_least && !names_newer_data)
+    Fail(result + " instead of " + Describe(expected.at_least) +
+         ", but the warning is: " + expected.warning);
   Log("the newest state was " + Describe(expected.at_least));
   Count(expected.event + ": another state, with a warning");
 }

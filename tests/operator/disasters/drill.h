@@ -2,8 +2,8 @@
 //
 // Whenever clients reach another database than before, it is compared with the model. After a loss
 // it must be the newest state that a volume or the store could have given, unless the approved
-// choice had a warning. A restored cluster must start above every revision that clients have seen,
-// and every EtcdRestore must end.
+// choice warned of the newer data, or of its own abandoned writes. A restored cluster must start
+// above every revision that clients have seen, and every EtcdRestore must end.
 //
 // Thread: one.
 #pragma once
