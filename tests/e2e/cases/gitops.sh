@@ -90,5 +90,6 @@ synced "the revert"
 tell "--- prune"
 commit '[]'
 synced "an empty repository"
-while read -r name; do judged "$name" 'NotFound/Missing$' >/dev/null; done < <(awk '/^Etcd/ { print $1 }' "$VERDICTS" | sort -u)
+# A change of the role is followed by a base backup. Like the volumes, it is not in Git and outlives its cluster.
+while read -r name; do judged "$name" 'NotFound/Missing$' >/dev/null; done < <(awk '/^Etcd/ && !/^EtcdBackup.orders-base-/ { print $1 }' "$VERDICTS" | sort -u)
 expect_equal "the volumes outlive the prune" 3 "$(kn get pvc -l quorate.dev/cluster=orders -o name | wc -l)"
