@@ -102,15 +102,18 @@ func (s *session) awaitApprovals(ctx context.Context, c *client, name string) (f
 	const looksMax = 70
 	for looks := 0; ; looks++ {
 		found, err = findApprovals(ctx, c, name)
-		if err != nil || name == "" || looks == looksMax || len(found) > 0 {
+		if err != nil || name == "" || len(found) > 0 {
 			return found, err
 		}
+		// The name may be that of another kind.
+		down, err := get[cluster](ctx, c, clusters, strings.TrimPrefix(name, "etcdcluster/"))
+		if err != nil || !down.Status.Conditions.isTrue("Stalled") {
+			return nil, ctx.Err()
+		}
+		if looks == looksMax || down.Status.Conditions.isTrue("Available") {
+			return nil, fmt.Errorf("EtcdCluster %s has no choice to approve: %s", down.Metadata.Name, down.Status.Message)
+		}
 		if looks == 0 {
-			// The name may be that of another kind.
-			down, err := get[cluster](ctx, c, clusters, strings.TrimPrefix(name, "etcdcluster/"))
-			if err != nil || !down.Status.Conditions.isTrue("Stalled") || down.Status.Conditions.isTrue("Available") {
-				return found, nil
-			}
 			fmt.Fprintln(s.err, "Waiting a minute for choices. "+printable(down.Status.Message))
 		}
 		if !sleep(ctx, pollInterval) {
@@ -274,6 +277,7 @@ func (a approval) progressOf(chosen choice, c *cluster) progress {
 	current := readiness(c)
 	switch chosen.Action {
 	case "Update":
+		current.text = clusterProgress(c)
 		current.done = current.done && status.Update.AwaitedApproval == "" &&
 			(status.Operation == nil || status.Operation.Type != "Update")
 	case "UndoRecovery":

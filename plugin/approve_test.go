@@ -10,7 +10,7 @@ const (
 	quorumLoss   = `status: {summary: QuorumLost, message: LONG, plan: {reason: two members are lost, waitReason: RestoreApproval}, choices: [
   {id: plan-a, action: Restore, store: s, revision: 154, discardedRevisions: 0, description: Restore revision 154.},
   {id: plan-b, action: Recover, member: c-1, revision: 35, discardedRevisions: 119}]}`
-	waitingUpdate = `status: {conditions: [{type: Ready, status: "True"}, {type: UpdateWaits, status: "True"}],
+	waitingUpdate = `status: {message: approve ab12, conditions: [{type: Ready, status: "True"}, {type: UpdateWaits, status: "True"}],
   update: {awaitedApproval: ab12}, choices: [{id: ab12, action: Update, description: version 0.3.0 to 0.4.0}]}`
 	plannedRestore = `{spec: {clusterRef: {name: c}}, status: {phase: AwaitingApproval, choices: [{id: plan-r, action: Restore}]}}`
 )
@@ -47,6 +47,25 @@ func TestApproveWaitsWhileTheOperatorAsksTheStores(t *testing.T) {
 	}
 	api.run("approve c --yes --wait=false", 0, "asking the stores")
 	api.wrote("etcdclusters/c approve=plan-a")
+}
+
+func TestApproveEndsWithTheReasonWhyThereIsNoChoice(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", `status: {message: key k1 is missing, conditions: [{type: Stalled, status: "True"}]}`)
+	api.run("approve c --yes", 1, "has no choice to approve: key k1 is missing")
+}
+
+func TestStatusSaysWhyThereIsNoRecoveryWindow(t *testing.T) {
+	for status, want := range map[string]string{
+		`{}`:                                "needs a base backup",
+		`{backup: {lastSuccessfulName: b}}`: "waiting for the archiver",
+		`{conditions: [{type: BackupKeyMissing, status: "True"}]}`: "key is missing",
+		`{conditions: [{type: BackupHealthy, status: "False"}]}`:   "see the warning",
+	} {
+		api := newFakeAPI(t)
+		api.set("etcdclusters/c", "{spec: {archive: {}}, status: "+status+"}")
+		api.run("status c", 0, "Recovery window: none", want)
+	}
 }
 
 func TestAWarningMustBeSeenOrTheChoiceNamed(t *testing.T) {
@@ -97,7 +116,9 @@ func TestARestoreDoesNotWaitForAnUnapprovedUpdate(t *testing.T) {
 	api.set("etcdclusters/c", waitingUpdate)
 	api.then("etcdrestores/c-restore-x", plannedRestore)
 	api.then("etcdrestores/c-restore-x", "status: {phase: Completed}")
-	api.run("restore c --undo --yes", 0, "Completed")
+	if out := api.run("restore c --undo --yes", 0, "Completed", "Ready"); strings.Contains(out, "ab12") {
+		t.Errorf("the progress mentions the update:\n%s", out)
+	}
 }
 
 func TestAnApprovedRestoreSaysWhatItWaitsFor(t *testing.T) {

@@ -121,8 +121,12 @@ func clusterProgress(c *cluster) string {
 	return cmp.Or(c.Status.Message, c.Status.Summary)
 }
 
+// readiness leaves out the message of a Ready cluster, which is about other work, such as an update that waits.
 func readiness(c *cluster) progress {
-	return progress{text: clusterProgress(c), done: c.Status.Conditions.isTrue("Ready")}
+	if c.Status.Conditions.isTrue("Ready") {
+		return progress{text: "Ready", done: true}
+	}
+	return progress{text: clusterProgress(c)}
 }
 
 // followCluster waits until judge is satisfied. The operator may take a moment to clear a Stalled condition that an

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -186,10 +187,16 @@ func describeRecoveryWindow(c *cluster, now time.Time) string {
 		return formatTime(b.FirstRecoverableTime, now) + " to now"
 	case !b.FirstRecoverableTime.IsZero() && !b.LatestRecoverableTime.IsZero():
 		return formatTime(b.FirstRecoverableTime, now) + " to " + formatTime(b.LatestRecoverableTime, now)
-	case c.Spec.Archive != nil:
+	case c.Spec.Archive == nil:
+		return "none; point-in-time recovery needs spec.archive"
+	case c.Status.Conditions.isTrue("BackupKeyMissing"):
+		return "none; an encryption key is missing"
+	case meta.IsStatusConditionFalse(c.Status.Conditions, "BackupHealthy"):
+		return "none; see the warning about backups"
+	case b.LastSuccessfulName == "":
 		return "none yet; the archive needs a base backup"
 	}
-	return "none; point-in-time recovery needs spec.archive"
+	return "none yet; waiting for the archiver to report one"
 }
 
 func describeCertificates(c *cluster, now time.Time) string {
