@@ -1,6 +1,7 @@
 #include "server/api/caller_identity.h"
 
 #include "foundation/base/log.h"
+#include "server/apply/auth_requests.h"
 
 namespace quorate::server::api {
 
@@ -48,6 +49,21 @@ Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
 Status CheckAuthenticated(const Context& context, const rpc::Call& call) {
   if (!context.tokens->enabled()) return {};
   return context.tokens->CheckUser(TRY(Identify(context, call)));
+}
+
+Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
+                                 const Result<auth::Caller>& known, auth::Access access,
+                                 std::span<const LeaseId> leases) {
+  if (!state.tokens->enabled()) return auth::Caller{};
+  const auth::Caller caller = TRY(Reidentify(state, call, known));
+  TRY(state.tokens->CheckUser(caller));
+  auth::Caller checked{caller.user, state.auth_store().revision()};
+  if (state.auth_store().CheckRoot(caller).ok()) return checked;
+  const auth::LeaseKeys keys = apply::KeysOfLeases(*state.lessor);
+  for (const LeaseId lease : leases) {
+    TRY(auth::CheckLease(state.auth_store(), caller, access, lease, keys));
+  }
+  return checked;
 }
 
 }  // namespace quorate::server::api

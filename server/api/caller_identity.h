@@ -11,6 +11,7 @@
 
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "foundation/base/result.h"
@@ -36,6 +37,13 @@ Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
 
 // Whether the call names a user that exists.
 Status CheckAuthenticated(const Context& context, const rpc::Call& call);
+
+// Whether the caller may read, or write, every key of these leases. `known` is the caller before
+// the call waited; returns the caller as it was checked now. A signed token may be older: leases
+// without keys need no rights, and etcd asks for none.
+Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
+                                 const Result<auth::Caller>& known, auth::Access access,
+                                 std::span<const LeaseId> leases);
 
 // Runs next() if the caller has the role root, and refuses the call otherwise. `next` runs at once
 // while authentication is off, else on the raft+apply loop.

@@ -1,9 +1,6 @@
 #include "server/api/lease_service.h"
 
-#include <atomic>
-#include <deque>
 #include <optional>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -13,17 +10,14 @@
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
+#include "server/api/keep_alive_stream.h"
 #include "server/api/kv_service.h"
 #include "server/api/read_queue.h"
-#include "server/apply/auth_requests.h"
-#include "server/apply/lease_requests.h"
 #include "server/apply/request.h"
 
 namespace quorate::server::api {
 namespace {
 
-using etcdserverpb::LeaseKeepAliveRequest;
-using etcdserverpb::LeaseKeepAliveResponse;
 using etcdserverpb::LeaseTimeToLiveRequest;
 using etcdserverpb::LeaseTimeToLiveResponse;
 
@@ -31,10 +25,6 @@ constexpr std::uint64_t kLeaseIdMask = 0x7fffffffffffffffU;
 constexpr std::int64_t kUnknownTtl = -1;
 constexpr std::uint32_t kInternalResponseField =
     leasepb::LeaseInternalResponse::kLeaseTimeToLiveResponseFieldNumber;
-// Requests that one LeaseKeepAlive stream may have waiting.
-constexpr std::uint32_t kUnansweredMax = 16'384;
-// How often Renew looks at an expired lease.
-constexpr auto kEndingLeaseInterval = std::chrono::milliseconds(100);
 
 void Grant(const Context& context, CallPtr call, etcdserverpb::LeaseGrantRequest request) {
   while (request.id() == 0) {
@@ -49,24 +39,6 @@ void Grant(const Context& context, CallPtr call, etcdserverpb::LeaseGrantRequest
 
 void Revoke(const Context& context, const CallPtr& call, etcdserverpb::LeaseRevokeRequest request) {
   ProposeFor(context, call, apply::RequestField::kLeaseRevoke, request);
-}
-
-// Whether the caller may read, or write, every key of these leases. `known` is the caller before
-// the call waited; returns the caller as he was checked now. A signed token may be older: leases
-// without keys need no rights, and etcd asks for none.
-Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
-                                 const Result<auth::Caller>& known, auth::Access access,
-                                 std::span<const LeaseId> leases) {
-  if (!state.tokens->enabled()) return auth::Caller{};
-  const auth::Caller caller = TRY(Reidentify(state, call, known));
-  TRY(state.tokens->CheckUser(caller));
-  auth::Caller checked{caller.user, state.auth_store().revision()};
-  if (state.auth_store().CheckRoot(caller).ok()) return checked;
-  const auth::LeaseKeys keys = apply::KeysOfLeases(*state.lessor);
-  for (const LeaseId lease : leases) {
-    TRY(auth::CheckLease(state.auth_store(), caller, access, lease, keys));
-  }
-  return checked;
 }
 
 // TimeToLiveAnswer: the encoded response to TimeToLive, whose keys are appended in slices.
@@ -221,170 +193,6 @@ void Leases(const Context& context, CallPtr call,
   });
 }
 
-// Without this, the next leader would end a renewed lease at the time of its checkpoint.
-void ClearCheckpoint(const State& state, LeaseId lease, std::int64_t ttl,
-                     std::function<void(Result<std::int64_t>)> done) {
-  const std::uint64_t id = state.node->NextRequestId();
-  const lease::LeaseCheckpoint cleared{lease, 0};
-  state.node->ProposeLeading(id, apply::MakeCheckpointRequest({&cleared, 1}, id),
-                             [ttl, done = std::move(done)](const Result<std::string>& applied) {
-                               done(applied.ok() ? Result<std::int64_t>(ttl) : applied.error());
-                             });
-}
-
-// Renews a lease if this member is still the leader. A member that was held up (a stopped process,
-// a slow disk, a cut network) may have lost the leadership without knowing it, while the new leader
-// counts the lease's time from the start of its own term. So a ReadIndex round that begins after
-// the request must first confirm the leadership; requests that wait share one round.
-//
-// If a lease has expired but is not revoked yet, another leader may still keep it. So do not answer
-// "not found" yet, but look again after a while.
-//
-// Errors: not found, "not a primary lessor", and those of a linearizable read. `done` is called on
-//   the loop.
-void Renew(const State& state, LeaseId id, std::function<void(Result<std::int64_t>)> done) {
-  state.node->Read(node::Consistency::kLinearizable,
-                   [&state, id, done = std::move(done)](const Status& confirmed) {
-                     if (!confirmed.ok() && state.lessor->primary()) {
-                       return done(confirmed.error());
-                     }
-                     auto ttl = state.lessor->Renew(id);
-                     if (!ttl.ok() && state.lessor->primary() && state.lessor->Exists(id)) {
-                       return state.environment->After(
-                           kEndingLeaseInterval, [&state, id, done] { Renew(state, id, done); });
-                     }
-                     if (ttl.ok() && state.lessor->HasCheckpoint(id)) {
-                       return ClearCheckpoint(state, id, *ttl, done);
-                     }
-                     done(std::move(ttl));
-                   });
-}
-
-// KeepAlives: one LeaseKeepAlive stream. Requests are answered one after another, in order.
-//
-// Thread: everything but Admit on the raft+apply loop.
-class KeepAlives : public std::enable_shared_from_this<KeepAlives> {
- public:
-  explicit KeepAlives(StreamPtr stream) : stream_(std::move(stream)) {}
-
-  // Whether one more request may wait. Called on the stream's thread.
-  bool Admit() { return unanswered_.fetch_add(1) < kUnansweredMax; }
-  void Take(const State& state, LeaseId id, Result<auth::Caller> caller) {
-    waiting_.push_back({id, std::move(caller)});
-    if (!busy_) Next(state);
-  }
-  void HalfClose(const State& state) {
-    closed_ = true;
-    if (!busy_) Next(state);
-  }
-  // Finishes the stream with this status, if its client is still there.
-  void End(Status status) {
-    waiting_.clear();
-    if (const auto stream = std::exchange(stream_, nullptr)) stream->Finish(std::move(status));
-  }
-
- private:
-  struct Request {
-    LeaseId id;
-    Result<auth::Caller> caller;  // when the request came
-  };
-
-  void Next(const State& state) {
-    busy_ = false;
-    if (stream_ == nullptr) return;
-    if (waiting_.empty()) {
-      if (closed_) End({});
-      return;
-    }
-    busy_ = true;
-    const Request request = std::move(waiting_.front());
-    waiting_.pop_front();
-    const LeaseId id = request.id;
-    const auto allowed =
-        CheckLeases(state, *stream_, request.caller, auth::Access::kWrite, {&id, 1});
-    if (!allowed.ok()) return End(allowed.error());
-    LeaseKeepAliveResponse response;
-    // Etcd also takes the revision before renewing.
-    state.FillHeader(response, state.store->revision());
-    response.set_id(id.value);
-    if (!state.lessor->primary()) return AskLeader(state, id, std::move(response));
-    Renew(state, id,
-          [&state, self = shared_from_this(), id, response](const Result<std::int64_t>& ttl) {
-            self->Renewed(state, id, response, ttl);
-          });
-  }
-
-  void Renewed(const State& state, LeaseId id, LeaseKeepAliveResponse response,
-               const Result<std::int64_t>& ttl) {
-    if (!ttl.ok() && !state.lessor->primary()) return AskLeader(state, id, std::move(response));
-    if (!ttl.ok() && ttl.error().code != Code::kNotFound) {
-      return End(ttl.error());
-    }
-    response.set_ttl(ttl.ok() ? *ttl : 0);
-    Send(state, response);
-  }
-
-  void AskLeader(const Context& context, LeaseId id, LeaseKeepAliveResponse response) {
-    LeaseKeepAliveRequest request;
-    request.set_id(id.value);
-    context.environment->AskLeader(
-        "/leases", request.SerializeAsString(), /*token=*/"",
-        [&context, self = shared_from_this(), response](Result<std::string> body) {
-          context.OnLoop([self, response, body = std::move(body)](const State& state) mutable {
-            self->Relay(state, std::move(response), body);
-          });
-        });
-  }
-
-  void Relay(const State& state, LeaseKeepAliveResponse response, const Result<std::string>& body) {
-    LeaseKeepAliveResponse leaders;
-    if (body.ok() && leaders.ParseFromString(*body)) {
-      response.set_ttl(leaders.ttl());
-    } else if (body.ok() || body.error().code != Code::kNotFound) {
-      return End(body.ok() ? errors::TimedOut() : body.error());
-    }
-    Send(state, response);
-  }
-
-  void Send(const State& state, const LeaseKeepAliveResponse& response) {
-    --unanswered_;
-    if (stream_ != nullptr) stream_->Send(response.SerializeAsString());
-    Next(state);
-  }
-
-  StreamPtr stream_;  // null once the client is gone
-  std::deque<Request> waiting_;
-  std::atomic<std::uint32_t> unanswered_{0};
-  bool busy_ = false;
-  bool closed_ = false;
-};
-
-void KeepAlive(const Context& context, LeaderWatch& leader_watch, const StreamPtr& stream) {
-  auto alive = std::make_shared<KeepAlives>(stream);
-  leader_watch.Register(stream, [&context, renewals = std::weak_ptr(alive)] {
-    context.node->Post([renewals] {
-      if (const auto open = renewals.lock()) open->End(errors::NoLeader());
-    });
-  });
-  const std::weak_ptr<rpc::Stream> weak = stream;
-  stream->OnMessage([&context, alive, weak](const std::string& message) {
-    LeaseKeepAliveRequest request;
-    const auto open = weak.lock();
-    if (open == nullptr) return;
-    const bool is_valid = request.ParseFromString(message);
-    if (!is_valid || !alive->Admit()) {
-      ++context.usage.failed_lease_streams;
-      return open->Finish(is_valid ? errors::TooManyRequests() : Malformed());
-    }
-    context.OnLoop([alive, id = LeaseId{request.id()}, caller = Identify(context, *open)](
-                       const State& state) mutable { alive->Take(state, id, std::move(caller)); });
-  });
-  stream->OnHalfClose([&context, alive] {
-    context.OnLoop([alive](const State& state) { alive->HalfClose(state); });
-  });
-  stream->OnCancel([&context, alive] { context.node->Post([alive] { alive->End({}); }); });
-}
-
 }  // namespace
 
 void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch) {
@@ -393,28 +201,10 @@ void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& lea
   gate.Unary<Revoke>("LeaseRevoke", Served::kByVoters, Needs::kUser);
   gate.Unary<TimeToLive>("LeaseTimeToLive", Served::kByVoters, Needs::kUser);
   gate.Unary<Leases>("LeaseLeases", Served::kByVoters, Needs::kUser);
-  gate.Stream("LeaseKeepAlive", Served::kByVoters,
-              [&context, &leader_watch](const StreamPtr& stream) {
-                KeepAlive(context, leader_watch, stream);
-              });
-}
-
-void AnswerPeerKeepAlive(const Context& context, std::string_view body, PeerAnswer done) {
-  LeaseKeepAliveRequest request;
-  if (!request.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
-    return done(Error{Code::kInvalidArgument, "error unmarshalling request"});
-  }
-  const LeaseId id{request.id()};
-  context.OnLoop([id, done = std::move(done)](const State& state) mutable {
-    if (!state.lessor->primary()) return done(state.lessor->Renew(id).error());
-    Renew(state, id, [id, done = std::move(done)](const Result<std::int64_t>& ttl) {
-      if (!ttl.ok()) return done(ttl.error());
-      LeaseKeepAliveResponse response;
-      response.set_id(id.value);
-      response.set_ttl(*ttl);
-      done(response.SerializeAsString());
-    });
-  });
+  gate.Stream(
+      "LeaseKeepAlive", Served::kByVoters,
+      [&context, &leader_watch, forwarder = std::make_shared<RenewalForwarder>()](
+          const StreamPtr& stream) { ServeKeepAlives(context, leader_watch, *forwarder, stream); });
 }
 
 void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAnswer done) {

@@ -1,8 +1,8 @@
 // LeaseService: etcdserverpb.Lease.
 //
 // Granting and revoking go through the log. Only the leader renews a lease and knows its remaining
-// time, both from memory. Every other member asks the leader over the peer port (POST /leases, POST
-// /leases/internal), as in etcd.
+// time, both from memory. Every other member asks the leader over the peer port (lease_renewal.h,
+// POST /leases/internal), as in etcd.
 #pragma once
 
 #include <functional>
@@ -16,11 +16,10 @@ namespace quorate::server::api {
 
 void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch);
 
-// The leader's side of the two peer paths: the body of the answer, or an error. kNotFound becomes
+// The leader's side of a peer path: the body of the answer, or an error. kNotFound becomes
 // HTTP 404; "not a primary lessor" means that another member leads. `done` is called on the
 // raft+apply loop.
 using PeerAnswer = std::function<void(Result<std::string>)>;
-void AnswerPeerKeepAlive(const Context& context, std::string_view body, PeerAnswer done);
 void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAnswer done);
 
 }  // namespace quorate::server::api

@@ -170,8 +170,8 @@ void CollectUsage(const Context& context, const rpc::ServerCounters& clients, Ex
   for (const auto& [api, failures] : {std::pair{"watch", &usage.failed_watch_streams},
                                       {"lease-keepalive", &usage.failed_lease_streams}}) {
     out.Counter("etcd_network_server_stream_failures_total",
-                "Number of streams ended because of a malformed request or too many requests.",
-                Number(failures->load()), {{"Type", "receive"}, {"API", api}});
+                "Number of streams ended because of a malformed request.", Number(failures->load()),
+                {{"Type", "receive"}, {"API", api}});
   }
   out.Counter("etcd_server_read_indexes_failed_total",
               "Number of linearizable reads that no majority confirmed.",

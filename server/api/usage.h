@@ -70,7 +70,7 @@ struct Usage {
   Outcomes promotions;  // promotions of learners, decided by this member as leader
   load::LoadTracker load{net::EventLoop::Now()};
   std::atomic<std::uint64_t> slow_reads{0};
-  // Streams that were ended because their client sent something malformed, or too much.
+  // Streams that were ended because their client sent something malformed.
   std::atomic<std::uint64_t> failed_watch_streams{0};
   std::atomic<std::uint64_t> failed_lease_streams{0};
   DurationHistogram ranges{std::chrono::microseconds(100), 20};

@@ -10,15 +10,13 @@
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
+#include "server/api/stream_throttle.h"
 
 namespace quorate::server::api {
 namespace {
 
 // How many bytes a stream may have queued before its watchers must wait.
 constexpr std::size_t kEventsQueuedBytesMax = 4 << 20;
-// Limits for a stream's requests that the loop has not handled yet.
-constexpr std::size_t kWaitingMax = 16'384;
-constexpr std::size_t kWaitingBytesMax = std::size_t{64} << 20;
 // Responses of this size and more are split if the watcher allows it. As in etcd, the limit is that
 // of a request plus 512 KiB.
 constexpr std::size_t kFragmentOverhead = 512 * 1024;
@@ -71,7 +69,7 @@ std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& r
 
 // WatchStream: one client's stream and its place in the hub.
 //
-// Thread: everything but Admit and TakeWasFull on the raft+apply loop.
+// Thread: everything but throttle() and TakeWasFull on the raft+apply loop.
 class WatchStream final : public watch::Sink, public std::enable_shared_from_this<WatchStream> {
  public:
   WatchStream(const Context& context, std::shared_ptr<rpc::Stream> stream)
@@ -82,17 +80,12 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     ScheduleProgress(state);
   }
 
-  // Whether one more request may wait. Called on the stream's thread.
-  bool Admit(std::size_t bytes) {
-    waiting_bytes_ += bytes;
-    return waiting_.fetch_add(1) < kWaitingMax && waiting_bytes_ <= kWaitingBytesMax;
-  }
+  StreamThrottle& throttle() { return throttle_; }
 
   void Take(const State& state, const etcdserverpb::WatchRequest& request, std::size_t bytes,
             const Result<auth::Caller>& caller) {
-    --waiting_;
-    waiting_bytes_ -= bytes;
     if (stream_ == nullptr) return;
+    throttle_.Remove(*stream_, bytes);
     if (request.has_create_request()) {
       if (caller.ok()) user_ = caller->user;
       Create(state, request.create_request(), caller);
@@ -221,8 +214,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
   std::size_t sent_events_ = 0;
   std::size_t sent_bytes_ = 0;
   std::size_t reported_bytes_ = 0;
-  std::atomic<std::size_t> waiting_{0};  // admitted, but not handled yet
-  std::atomic<std::size_t> waiting_bytes_{0};
+  StreamThrottle throttle_;
   mutable std::atomic<bool> was_full_{false};
 };
 
@@ -240,15 +232,12 @@ void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& s
     const StreamPtr call = weak.lock();
     if (!open || call == nullptr) return;  // the stream is closed, or about to be
     auto request = std::make_shared<etcdserverpb::WatchRequest>();
-    Status end;
-    if (!watch->Admit(message.size())) {
-      end = errors::TooManyRequests();
-    } else if (!request->ParseFromString(message)) {
-      end = Malformed();
+    open = request->ParseFromString(message);
+    if (!open) {
+      ++context.usage.failed_watch_streams;
+      return on_loop([watch](const State& state) { watch->Close(state, Malformed()); });
     }
-    open = end.ok();
-    if (!open) ++context.usage.failed_watch_streams;
-    if (!open) return on_loop([watch, end](const State& state) { watch->Close(state, end); });
+    watch->throttle().Add(*call, message.size());
     on_loop([watch, request = std::move(request), bytes = message.size(),
              caller = Identify(context, *call)](const State& state) {
       watch->Take(state, *request, bytes, caller);

@@ -143,10 +143,27 @@ Result<std::int64_t> Lessor::Renew(LeaseId id) {
   const auto found = leases_.find(id);
   if (found == leases_.end()) return errors::LeaseNotFound();
   Lease& lease = found->second;
-  if (lease.expiry <= clock_.Now()) return errors::LeaseNotFound();  // its revocation follows
+  if (HasExpired(id, lease)) return errors::LeaseNotFound();  // its revocation follows
   ++counts_.renewed;
   Schedule(id, lease, clock_.Now() + std::chrono::seconds(lease.ttl));
   return lease.ttl;
+}
+
+bool Lessor::HasExpired(LeaseId id, const Lease& lease) const {
+  return lease.expiry <= clock_.Now() && !renewing_.contains(id);
+}
+
+bool Lessor::BeginRenewal(LeaseId id) {
+  const auto found = leases_.find(id);
+  if (found != leases_.end() && HasExpired(id, found->second)) return false;
+  renewing_.insert(id);  // also if this member has yet to apply the grant
+  return true;
+}
+
+void Lessor::EndRenewal(LeaseId id) {
+  const auto found = renewing_.find(id);
+  CHECK(found != renewing_.end());
+  renewing_.erase(found);
 }
 
 std::optional<Lessor::View> Lessor::Find(LeaseId id, bool with_keys) const {
@@ -185,9 +202,11 @@ std::vector<LeaseId> Lessor::TakeExpired(std::size_t count, std::chrono::nanosec
   std::vector<LeaseId> expired;
   if (QUORATE_SITE("lease.expires_later")) return expired;
   const Instant now = clock_.Now();
-  while (expired.size() < count && !queue_.empty() && queue_.begin()->first <= now) {
-    const LeaseId id = queue_.begin()->second;
-    expired.push_back(id);
+  for (const auto& [due, id] : queue_) {
+    if (expired.size() == count || due > now) break;
+    if (!renewing_.contains(id)) expired.push_back(id);
+  }
+  for (const LeaseId id : expired) {
     Lease& lease = leases_.at(id);
     if (lease.queued == lease.expiry) ++counts_.expired;
     Queue(id, lease, now + retry);

@@ -95,6 +95,10 @@ class Lessor final : public mvcc::LeaseBook {
   // Starts the lease's time anew; returns its TTL in seconds. Errors: not found, "not a primary
   // lessor".
   Result<std::int64_t> Renew(LeaseId id);
+  // Keeps a lease from expiring while a renewal that arrived in time waits for the leadership
+  // check. Returns false if it has expired already; otherwise EndRenewal must follow.
+  bool BeginRenewal(LeaseId id);
+  void EndRenewal(LeaseId id);
 
   struct View {
     std::int64_t granted_ttl;    // seconds
@@ -131,6 +135,7 @@ class Lessor final : public mvcc::LeaseBook {
   };
   static constexpr Instant kNever = Instant::max();
 
+  bool HasExpired(LeaseId id, const Lease& lease) const;
   void Schedule(LeaseId id, Lease& lease, Instant expiry);
   void Queue(LeaseId id, Lease& lease, Instant at);
 
@@ -140,6 +145,7 @@ class Lessor final : public mvcc::LeaseBook {
   LeaseCounts counts_;
   std::map<LeaseId, Lease> leases_;
   std::set<std::pair<Instant, LeaseId>> queue_;  // the running leases, while primary
+  std::multiset<LeaseId> renewing_;
   Instant next_checkpoints_ = kNever;
   std::optional<LeaseId> checkpoints_from_;  // while they are being taken
 };

@@ -9,6 +9,7 @@
 #include "foundation/base/json_text.h"
 #include "server/api/cluster_service.h"
 #include "server/api/info.h"
+#include "server/api/lease_renewal.h"
 #include "server/api/lease_service.h"
 #include "server/api/maintenance_service.h"
 #include "server/guard/peer_json.h"
@@ -208,6 +209,8 @@ http::HttpServer::Handler MakePeerHandler(const api::Context& context, peer::Tra
     if (path == "/members/hashkv") return AnswerHashKv(context, exchange);
     if (path.starts_with(kPromote)) return Promote(context, exchange, path.substr(kPromote.size()));
     if (path == "/leases") return Lease(context, exchange, api::AnswerPeerKeepAlive);
+    if (path == api::kRenewalBatchPath)
+      return Lease(context, exchange, api::AnswerPeerRenewalBatch);
     if (path == "/leases/internal") return Lease(context, exchange, api::AnswerPeerTimeToLive);
     if (path == "/version") return Version(context, exchange);
     if (path == "/downgrade/enabled") return DowngradeEnabled(context, exchange);

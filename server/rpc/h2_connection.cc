@@ -131,6 +131,7 @@ H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const R
       output_(options_, std::move(budget)),
       keepalive_(options_.keepalive_interval, options_.keepalive_timeout, net::EventLoop::Now()),
       client_pings_(options_.keepalive_min_time, net::EventLoop::Now()),
+      resets_(options_.resets_burst, options_.resets_per_second),
       keepalive_timer_(context_->loop),
       bdp_ping_timer_(context_->loop),
       output_timer_(context_->loop) {
@@ -140,8 +141,7 @@ H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const R
   nghttp2_option_set_no_auto_window_update(limits, 1);
   nghttp2_option_set_no_auto_ping_ack(limits, 1);
   nghttp2_option_set_no_closed_streams(limits, 1);
-  nghttp2_option_set_stream_reset_rate_limit(limits, options_.resets_burst,
-                                             options_.resets_per_second);
+  nghttp2_option_set_stream_reset_rate_limit(limits, INT32_MAX, INT32_MAX);  // see ResetLimit
   nghttp2_session_server_new2(&session_, callbacks, this, limits);
   nghttp2_option_del(limits);
 }
@@ -281,9 +281,13 @@ void H2Connection::OnFrame(const nghttp2_frame& frame) {
     OnPing((frame.hd.flags & NGHTTP2_FLAG_ACK) != 0, frame.ping.opaque_data);
     return;
   }
-  if (frame.hd.type != NGHTTP2_HEADERS && frame.hd.type != NGHTTP2_DATA) return;
   auto* found = H2Callbacks::StreamOf(session_, frame.hd.stream_id);
   if (found == nullptr) return;
+  if (frame.hd.type == NGHTTP2_RST_STREAM && !found->answer().started() &&
+      !resets_.Allow(net::EventLoop::Now())) {
+    FailConnection(NGHTTP2_ENHANCE_YOUR_CALM, "too many cancelled calls");
+  }
+  if (frame.hd.type != NGHTTP2_HEADERS && frame.hd.type != NGHTTP2_DATA) return;
   const std::shared_ptr<H2Stream> stream = found->shared_from_this();
   if (frame.hd.type == NGHTTP2_HEADERS && frame.headers.cat == NGHTTP2_HCAT_REQUEST) {
     stream->HeadersDone();

@@ -27,6 +27,7 @@
 #include "server/rpc/keepalive.h"
 #include "server/rpc/loop_context.h"
 #include "server/rpc/ping_limit.h"
+#include "server/rpc/reset_limit.h"
 #include "server/rpc/server.h"
 #include "server/rpc/stream_list.h"
 #include "server/rpc/unread_output.h"
@@ -121,6 +122,7 @@ class H2Connection final : public net::ConnectionHandler,
 
   Keepalive keepalive_;
   PingLimit client_pings_;
+  ResetLimit resets_;
   BdpPing bdp_ping_;
   net::Timer keepalive_timer_;
   net::Timer bdp_ping_timer_;

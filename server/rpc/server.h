@@ -51,7 +51,7 @@ struct ServerOptions {
   std::size_t answers_bytes_max = std::size_t{4} << 30;
   // Limit for incomplete request messages on one connection; above it the connection is closed.
   std::size_t input_bytes_max = 64 << 20;
-  // Limits for the client's RST_STREAM frames: a bucket of this size, and its refill per second.
+  // Limits for cancelled calls (reset_limit.h): a bucket of this size, and its refill per second.
   std::uint64_t resets_burst = 10000;
   std::uint64_t resets_per_second = 1000;
   // false: HTTP/1.1 only (--listen-client-http-urls, --listen-metrics-urls).

@@ -19,7 +19,8 @@ class LaterEnvironment final : public Environment {
   ProcessFacts process() const override { return {}; }
   storage::Sizes sizes() const override { return {}; }
   std::vector<PeerTraffic> traffic() const override { return {}; }
-  void AskLeader(std::string, std::string, std::string, Answered done) override {
+  void AskLeader(std::string path, std::string body, std::string, Answered done) override {
+    questions.push_back({std::move(path), std::move(body), done});
     leader_answer = std::move(done);
   }
   void StreamSnapshot(std::shared_ptr<SnapshotSink>) override {}
@@ -34,6 +35,16 @@ class LaterEnvironment final : public Environment {
     return true;
   }
 
+  struct Question {
+    std::string path;
+    std::string body;
+    Answered answer;
+  };
+  void RunLater() {
+    for (const auto& task : std::exchange(later, {})) task();
+  }
+
+  std::deque<Question> questions;  // to the leader
   membership::Liveness alive;
   std::deque<std::function<void()>> later;
   Answered leader_answer;  // of the latest question to the leader

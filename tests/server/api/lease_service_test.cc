@@ -5,6 +5,8 @@
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/api/leader_watch.h"
+#include "server/api/lease_renewal.h"
+#include "server/api/stream_throttle.h"
 #include "server/storage/batch.h"
 #include "server/storage/memory_backend.h"
 #include "tests/server/api/client_stream.h"
@@ -112,9 +114,25 @@ TEST_F(PeerKeepAliveTest, ALeaseThatAnotherLeaderSavesIsNotCalledGone) {
   Confirm({});
   lessor_.Demote();
   environment_.later.front()();
-  Confirm({});
   ASSERT_TRUE(answer_.has_value());
   EXPECT_EQ(answer_->error().message, "not a primary lessor");
+}
+
+TEST_F(PeerKeepAliveTest, ALeaseDoesNotExpireWhileARenewalThatCameInTimeWaits) {
+  clock_.Advance(seconds(10));
+  Ask(7);
+  clock_.Advance(seconds(15));
+  EXPECT_TRUE(lessor_.TakeExpired(1, seconds(1)).empty());
+  Confirm({});
+  ASSERT_TRUE(answer_.has_value() && answer_->ok());
+  clock_.Advance(seconds(10));
+  EXPECT_EQ(lessor_.TakeExpired(1, seconds(1)).size(), 1U);
+}
+
+TEST_F(PeerKeepAliveTest, ALateRenewalDoesNotDelayTheRevocation) {
+  clock_.Advance(seconds(11));
+  Ask(7);
+  EXPECT_EQ(lessor_.TakeExpired(1, seconds(1)).size(), 1U);
 }
 
 TEST_F(PeerKeepAliveTest, AFollowerAsksNobody) {
@@ -145,6 +163,35 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
     if (wants_leader) metadata["hasleader"] = "true";
     return streams_.emplace_back(
         OpenStream(router_, "/etcdserverpb.Lease/LeaseKeepAlive", std::move(metadata)));
+  }
+  // The requests arrive in one turn of the loop.
+  void Renew(const ClientStream& stream, const std::vector<std::int64_t>& leases) {
+    node_.busy = true;
+    for (const std::int64_t lease : leases) {
+      etcdserverpb::LeaseKeepAliveRequest request;
+      request.set_id(lease);
+      stream.on_message(request.SerializeAsString());
+    }
+    for (const auto& task : std::exchange(node_.posted, {})) task();
+    node_.Free();
+  }
+  // Plays the leader for a forwarded request.
+  void AnswerQuestion(std::size_t number) {
+    const auto& [path, body, answer] = environment_.questions.at(number);
+    lessor_.Promote({});
+    (path == "/leases" ? AnswerPeerKeepAlive : AnswerPeerRenewalBatch)(context_, body, answer);
+    EXPECT_EQ(node_.reads.size(), 1U);
+    Confirm({});
+    lessor_.Demote();
+  }
+  static std::string Answers(const ClientStream& stream) {
+    std::string text;
+    for (const std::string& message : stream.sent) {
+      etcdserverpb::LeaseKeepAliveResponse response;
+      EXPECT_TRUE(response.ParseFromString(message));
+      text += std::to_string(response.id()) + "=" + std::to_string(response.ttl()) + " ";
+    }
+    return text;
   }
   void LoseLeader() {
     node_.state.leader = MemberId{};
@@ -201,6 +248,56 @@ TEST_F(KeepAliveStreamTest, EndsAlsoWhileARenewalWaitsAndAnswersItNoMore) {
   ASSERT_TRUE(stream->end.has_value());
   Confirm({});
   EXPECT_TRUE(stream->sent.empty());
+}
+
+// A stream renewed one lease per round trip, so a client with 1,000 leases lost them at 10 ms.
+TEST_F(KeepAliveStreamTest, ABurstWaitsForTheLeadershipCheckTogetherAndPausesTheStream) {
+  const auto stream = Open(false);
+  Renew(*stream, std::vector<std::int64_t>(StreamThrottle::kRequestsMax, 7));
+  stream->on_half_close();
+  EXPECT_EQ(node_.reads.size(), StreamThrottle::kRequestsMax);
+  EXPECT_TRUE(stream->paused);
+  EXPECT_FALSE(stream->end.has_value());
+  while (!node_.reads.empty()) Confirm({});
+  EXPECT_FALSE(stream->paused);
+  EXPECT_EQ(stream->sent.size(), StreamThrottle::kRequestsMax);
+  EXPECT_TRUE(stream->end.has_value() && stream->end->ok());
+}
+
+TEST_F(KeepAliveStreamTest, AFollowerForwardsOneBatch) {
+  lessor_.Demote();
+  const auto stream = Open(false);
+  Renew(*stream, {7, -8, 7});
+  ASSERT_EQ(environment_.questions.size(), 1U);
+  AnswerQuestion(0);
+  EXPECT_EQ(Answers(*stream), "7=10 -8=0 7=10 ");
+}
+
+TEST_F(KeepAliveStreamTest, ALeaderWithoutBatchesGetsSingleRequestsAndTheAnswersKeepTheirOrder) {
+  lessor_.Demote();
+  const auto stream = Open(false);
+  Renew(*stream, {7, 8});
+  environment_.questions.at(0).answer(Error{Code::kNotFound, "404 page not found"});
+  AnswerQuestion(2);
+  EXPECT_EQ(Answers(*stream), "");
+  AnswerQuestion(1);
+  EXPECT_EQ(Answers(*stream), "7=10 8=0 ");
+  node_.state.term = Term{6};
+  Renew(*stream, {7});
+  EXPECT_EQ(environment_.questions.back().path, kRenewalBatchPath);
+}
+
+TEST_F(KeepAliveStreamTest, ANewLeaderGetsTheRenewalsThatTheOldOneHasNotAnswered) {
+  lessor_.Demote();
+  const auto stream = Open(false);
+  Renew(*stream, {7});
+  environment_.RunLater();
+  ASSERT_EQ(environment_.questions.size(), 1U);
+  node_.state.leader = MemberId{3};
+  environment_.RunLater();
+  AnswerQuestion(1);
+  AnswerQuestion(0);
+  EXPECT_EQ(Answers(*stream), "7=10 ");
 }
 
 // A leader with a slow disk listed the keys of a lease whose revocation a client had seen at a

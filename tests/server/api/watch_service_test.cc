@@ -32,10 +32,11 @@ class TestStream final : public rpc::Stream {
   void Send(std::shared_ptr<const std::string>) override { ++sent; }
   void Finish(Status status) override { end = std::move(status); }
   std::size_t buffered_bytes() const override { return 0; }
-  void PauseMessages() override {}
-  void ResumeMessages() override {}
+  void PauseMessages() override { paused = true; }
+  void ResumeMessages() override { paused = false; }
 
   std::function<void(std::string)> say;
+  bool paused = false;
   std::size_t sent = 0;
   std::optional<Status> end;
 
@@ -77,31 +78,23 @@ class WatchServiceTest : public watch::HubTest {
   std::shared_ptr<TestStream> client_ = std::make_shared<TestStream>();
 };
 
-TEST_F(WatchServiceTest, AsManyRequestsAsMayWaitAreServed) {
-  for (int i = 0; i < 16'384; ++i) Create("a");
+// Without a bound, a client could fill the memory of a member whose loop is held up for a while.
+TEST_F(WatchServiceTest, AStreamIsPausedWhileManyOfItsRequestsWait) {
+  std::size_t requests = 0;
+  for (; !client_->paused && requests < 50'000; ++requests) Create("a");
+  EXPECT_GT(requests, 4000U);
+  EXPECT_LE(requests, 4096U);
   node_.Free();
-  EXPECT_EQ(client_->sent, 16'384U);
-  for (int i = 0; i < 16'384; ++i) Create("a");
-  EXPECT_EQ(client_->sent, 32'768U) << "those that were taken do not count";
+  EXPECT_FALSE(client_->paused);
+  EXPECT_EQ(client_->sent, requests);
   EXPECT_EQ(End(), "goes on");
 }
 
-// Requests were posted to the loop without a bound: a client could fill the memory of a member
-// whose loop was held up for a while.
-TEST_F(WatchServiceTest, AStreamWithTooManyRequestsThatWaitEnds) {
-  for (int i = 0; i < 50'000; ++i) Create("a");
-  EXPECT_EQ(node_.posted.size(), 16'385U) << "the requests and the end";
-  node_.Free();
-  EXPECT_EQ(End(), "etcdserver: too many requests");
-  EXPECT_EQ(hub_->stream_count(), 1U) << "that of the fixture";
-  EXPECT_EQ(hub_->watcher_count(), 0U);
-}
-
 TEST_F(WatchServiceTest, LargeRequestsThatWaitAreBoundedByTheirBytes) {
-  for (int i = 0; i < 100; ++i) Create(std::string(1 << 20, 'k'));
-  EXPECT_EQ(node_.posted.size(), 64U) << "63 and a little fit into 64 MiB, and the end";
+  Create(std::string(1U << 20U, 'k'));
+  EXPECT_TRUE(client_->paused);
   node_.Free();
-  EXPECT_EQ(End(), "etcdserver: too many requests");
+  EXPECT_FALSE(client_->paused);
 }
 
 TEST_F(WatchServiceTest, BytesThatAreNoRequestEndTheStreamOnce) {

@@ -236,32 +236,26 @@ TEST_F(LimitsTest, AQuestionAboutALeaseIsShort) {
   }
 }
 
-// Without the other one nothing is answered: no proof of leading, or no word from the leader.
-TEST(KeepAliveLimitTest, AStreamWithTooManyUnansweredRequestsEnds) {
+TEST(KeepAliveBurstTest, TheLeaderAndAFollowerAnswerAllRequestsInOrder) {
+  constexpr int kRequests = 20'000;
   Members members({"a", "b"});
+  for (const std::string name : {"a", "b"}) members.Start(name, {"a", "b"});
   for (const std::string name : {"a", "b"}) {
-    members.Start(name, {"a", "b"}, {"--election-timeout=10000"});
+    ASSERT_TRUE(members.AwaitHealthy(name)) << members.Log(name);
+    const auto client = members.Connect({name});
+    const auto stream = client->Open(etcdclient::kLeaseKeepAlive, {});
+    ASSERT_TRUE(stream.ok()) << stream.error().message;
+    etcdserverpb::LeaseKeepAliveRequest request;
+    for (int id = 1; id <= kRequests; ++id) {
+      request.set_id(id);
+      ASSERT_TRUE((*stream)->Write(request).ok()) << id;
+    }
+    etcdserverpb::LeaseKeepAliveResponse response;
+    for (int id = 1; id <= kRequests; ++id) {
+      ASSERT_TRUE((*stream)->Next(response, std::chrono::seconds(20)).ok()) << id;
+      ASSERT_EQ(response.id(), id);
+    }
   }
-  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
-  ASSERT_NE(members.AwaitLeader({"a", "b"}), "");
-  const auto client = members.Connect({"a"});
-  const auto stream = client->Open(etcdclient::kLeaseKeepAlive, {});
-  ASSERT_TRUE(stream.ok()) << stream.error().message;
-  etcdserverpb::LeaseKeepAliveRequest request;
-  request.set_id(7);
-  // One that is answered: a client that has not read it hears of the end all the same.
-  ASSERT_TRUE((*stream)->Write(request).ok());
-  ASSERT_TRUE(client->LeaseKeepAlive(LeaseId{7}).ok());
-  members.Stop("b");
-  while ((*stream)->Write(request).ok()) {
-  }
-  etcdserverpb::LeaseKeepAliveResponse response;
-  Result<Stream::Read> read = Stream::Read::kMessage;
-  while (read.ok() && *read == Stream::Read::kMessage) {
-    read = (*stream)->Next(response, std::chrono::seconds(20));
-  }
-  ASSERT_FALSE(read.ok());
-  EXPECT_EQ(read.error().message, "etcdserver: too many requests");
 }
 
 }  // namespace

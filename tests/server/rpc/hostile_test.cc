@@ -74,6 +74,21 @@ TEST(HostileTest, RapidResetsMeetALimit) {
   ExpectStillServing(harness);
 }
 
+TEST(HostileTest, AnsweredCallsMayBeCancelledAtAnyRate) {
+  ServerOptions options;
+  options.resets_burst = 10;
+  options.resets_per_second = 1;
+  const RpcHarness harness(options);
+  const RawClient client(harness);
+  client.Greet();
+  for (std::uint32_t id = 1; id < 60; id += 2) {
+    client.Send(OpenStream(id, "/test.Echo/Upper") +
+                Frame(kData, 0, id, std::string("\0\0\0\0\x5", 5) + "hello"));
+    ASSERT_NE(client.ReadUntil("HELLO"), "");
+    client.Send(Frame(kResetStream, 0, id, std::string("\0\0\0\x8", 4)));
+  }
+}
+
 TEST(HostileTest, AFloodOfContinuationsMeetsALimit) {
   RpcHarness harness;
   RawClient client(harness);

@@ -1,0 +1,54 @@
+// RenewalForwarder: sends the lease renewals of a follower's clients to the leader, in batches.
+//
+// A leader that does not know batches (etcd, or an earlier release) gets one request for each
+// lease. When the leader changes, unanswered renewals go to the new one at once: the old one may
+// hang.
+//
+// Ownership: must outlive the tasks of the loop.
+// Thread: the raft+apply loop.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "server/api/context.h"
+
+namespace quorate::server::api {
+
+class RenewalForwarder {
+ public:
+  // Gets the leader's result (lease_renewal.h), or an error of Environment::AskLeader.
+  using Done = std::function<void(const Result<std::int64_t>&)>;
+  void Forward(const State& state, LeaseId lease, Done done);
+
+ private:
+  struct Renewal {
+    LeaseId lease;
+    Done done;
+  };
+  struct Request {
+    MemberId leader;
+    bool is_batch = false;
+    std::vector<Renewal> renewals;
+  };
+
+  void SendWaiting(const State& state);
+  void Send(const State& state, bool is_batch);
+  void Receive(const State& state, std::uint64_t number, const Result<std::string>& body);
+  void Requeue(Request& request);
+  void WatchLeader(const State& state);
+
+  std::deque<Renewal> waiting_;
+  std::map<std::uint64_t, Request> in_flight_;
+  std::uint64_t last_number_ = 0;
+  std::optional<Term> term_without_batches_;
+  bool send_posted_ = false;
+  bool watches_leader_ = false;
+};
+
+}  // namespace quorate::server::api
