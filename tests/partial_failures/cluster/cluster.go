@@ -1,0 +1,140 @@
+// Package cluster runs members of Quorate or etcd on the loopback interface, each with a memory limit.
+package cluster
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+type Options struct {
+	Program     string // quorate-server or etcd
+	Dir         string // for data, logs and certificates
+	Members     int
+	MemoryBytes int64         // the limit of each member
+	TLS         bool          // mutual TLS for clients and peers
+	RoundTrip   time.Duration // added between members; 0 connects them without relays
+	Cgroups     *Cgroups
+	OnExit      func(error) // called from any goroutine when a member exits unexpectedly
+}
+
+type Cluster struct {
+	Members []*Member
+	TLS     *tls.Config // for clients; nil without TLS
+
+	options Options
+	relays  []*relay
+}
+
+// The member with index i listens on these ports plus i.
+const clientPort, peerPort, relayPort = 12370, 12380, 12390
+
+// Each process has its own loopback address, so tests that run at the same time never compete for a port.
+var host = net.IPv4(127, byte(128+os.Getpid()>>16), byte(os.Getpid()>>8), byte(os.Getpid()))
+
+func address(port int) string { return fmt.Sprintf("%s:%d", host, port) }
+
+// Start does not wait until the members serve. A process can run one cluster at a time.
+func Start(options Options) (*Cluster, error) {
+	c := &Cluster{options: options}
+	err := os.MkdirAll(options.Dir, 0o700)
+	if err == nil && options.TLS {
+		c.TLS, err = makeCertificates(options.Dir)
+	}
+	for i := 0; err == nil && i < options.Members; i++ {
+		err = c.startMember(i)
+	}
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+func memberName(i int) string { return fmt.Sprintf("m%d", i+1) }
+
+func (c *Cluster) startMember(i int) error {
+	if c.options.RoundTrip > 0 {
+		relay, err := startRelay(address(relayPort+i), address(peerPort+i), c.options.RoundTrip/2)
+		if err != nil {
+			return err
+		}
+		c.relays = append(c.relays, relay)
+	}
+	name := memberName(i)
+	group, err := c.options.Cgroups.create(name, c.options.MemoryBytes)
+	if err != nil {
+		return err
+	}
+	member := &Member{
+		Name:      name,
+		Address:   address(clientPort + i),
+		ClientURL: c.url(clientPort + i),
+		dataDir:   filepath.Join(c.options.Dir, name+".data"),
+		logPath:   filepath.Join(c.options.Dir, name+".log"),
+		cgroup:    group,
+		onExit:    c.options.OnExit,
+	}
+	member.command = c.commandLine(i, member)
+	c.Members = append(c.Members, member)
+	return member.start()
+}
+
+func (c *Cluster) commandLine(i int, member *Member) []string {
+	var peers []string
+	for peer := range c.options.Members {
+		peers = append(peers, memberName(peer)+"="+c.advertisedPeerURL(peer))
+	}
+	command := []string{
+		c.options.Program,
+		"--name", member.Name,
+		"--data-dir", member.dataDir,
+		"--listen-client-urls", member.ClientURL,
+		"--advertise-client-urls", member.ClientURL,
+		"--listen-peer-urls", c.url(peerPort + i),
+		"--initial-advertise-peer-urls", c.advertisedPeerURL(i),
+		"--initial-cluster", strings.Join(peers, ","),
+		"--quota-backend-bytes", fmt.Sprint(int64(8 << 30)),
+	}
+	if c.options.TLS {
+		command = append(command, tlsFlags(c.options.Dir)...)
+	}
+	return command
+}
+
+func (c *Cluster) url(port int) string {
+	if c.options.TLS {
+		return "https://" + address(port)
+	}
+	return "http://" + address(port)
+}
+
+func (c *Cluster) advertisedPeerURL(i int) string {
+	if c.options.RoundTrip > 0 {
+		return c.url(relayPort + i)
+	}
+	return c.url(peerPort + i)
+}
+
+// PeakBytes is the largest sample of any member's anonymous memory.
+func (c *Cluster) PeakBytes() (peak int64) {
+	for _, member := range c.Members {
+		peak = max(peak, member.peakBytes.Load())
+	}
+	return peak
+}
+
+// Close kills the members, and removes their cgroups and data. It keeps their logs.
+func (c *Cluster) Close() (err error) {
+	for _, member := range c.Members {
+		err = errors.Join(err, member.close())
+	}
+	for _, relay := range c.relays {
+		err = errors.Join(err, relay.listener.Close())
+	}
+	return err
+}

@@ -1,0 +1,100 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// Member is a server process in a memory cgroup. One goroutine at a time may start and stop it.
+type Member struct {
+	Name      string
+	Address   string // host:port for clients
+	ClientURL string
+
+	command []string
+	dataDir string
+	logPath string
+	cgroup  cgroup
+	onExit  func(error)
+
+	process   *os.Process
+	exited    chan struct{}
+	stopping  atomic.Bool
+	peakBytes atomic.Int64
+}
+
+func (m *Member) start() error {
+	log, err := os.OpenFile(m.logPath, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	// The process joins its cgroup before the server starts, because the server reads its limit once.
+	shell := []string{"-c", `echo $$ >"$0" && exec "$@"`, filepath.Join(m.cgroup.dir, "cgroup.procs")}
+	cmd := exec.Command("sh", append(shell, m.command...)...)
+	cmd.Stdout, cmd.Stderr = log, log
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	m.process, m.exited = cmd.Process, make(chan struct{})
+	m.stopping.Store(false)
+	go m.awaitExit(cmd, m.exited)
+	go m.sampleMemory(m.exited)
+	return nil
+}
+
+func (m *Member) awaitExit(cmd *exec.Cmd, exited chan<- struct{}) {
+	defer close(exited)
+	_ = cmd.Wait() // ProcessState has the result
+	if m.cgroup.oomKills() > 0 {
+		m.onExit(fmt.Errorf("%s was OOM-killed", m.Name))
+	} else if !m.stopping.Load() {
+		m.onExit(fmt.Errorf("%s exited: %v", m.Name, cmd.ProcessState))
+	}
+}
+
+// The kernel's own peak includes the page cache, which soon fills any limit.
+func (m *Member) sampleMemory(exited <-chan struct{}) {
+	for {
+		select {
+		case <-exited:
+			return
+		case <-time.After(50 * time.Millisecond):
+			m.peakBytes.Store(max(m.peakBytes.Load(), m.cgroup.anonymousBytes()))
+		}
+	}
+}
+
+func (m *Member) stop(ctx context.Context, signal os.Signal) error {
+	if m.process == nil {
+		return nil
+	}
+	m.stopping.Store(true)
+	_ = m.process.Signal(signal) // it may have exited already
+	select {
+	case <-m.exited:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("stop %s: %w", m.Name, ctx.Err())
+	}
+}
+
+// Restart stops the member with SIGTERM, and starts it with the same data and limit. It does not wait until it serves.
+func (m *Member) Restart(ctx context.Context) error {
+	if err := m.stop(ctx, syscall.SIGTERM); err != nil {
+		return err
+	}
+	return m.start()
+}
+
+func (m *Member) close() error {
+	return errors.Join(m.stop(context.Background(), syscall.SIGKILL), m.cgroup.remove(), os.RemoveAll(m.dataDir))
+}

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+)
+
+const fromNow, fromFirstRevision = 0, 1
+
+// stuckWatchers opens watch streams on each member, and reads only the confirmations. The server may cancel them later.
+func stuckWatchers(startRevision int64) step {
+	const connectionsPerMember, streamsPerConnection = 10, 20
+	return func(r *run) error {
+		streams := r.addGoal("watch streams", len(r.cluster.Members)*connectionsPerMember*streamsPerConnection)
+		for _, member := range r.cluster.Members {
+			for range connectionsPerMember {
+				conn := r.newGreedyConn(member, grpc.WithStaticStreamWindowSize(stuckWindowBytes))
+				open := func(ctx context.Context) error { return openWatch(ctx, conn, startRevision) }
+				for range streamsPerConnection {
+					r.greedy.Go(func() {
+						if r.retryGreedy("a watch", open) == nil {
+							streams.Add(1)
+						}
+					})
+				}
+			}
+		}
+		return r.await(r.checkGoals) // so that every watcher gets the writes of the next step
+	}
+}
+
+func openWatch(ctx context.Context, conn *greedyConn, startRevision int64) error {
+	stream, err := pb.NewWatchClient(conn.ClientConn).Watch(ctx)
+	if err != nil {
+		return err
+	}
+	create := &pb.WatchCreateRequest{
+		Key:           []byte(writePrefix),
+		RangeEnd:      []byte(clientv3.GetPrefixRangeEnd(writePrefix)),
+		StartRevision: startRevision,
+	}
+	// If this fails, Recv reports the reason.
+	_ = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}})
+	response, err := stream.Recv()
+	if err == nil && (!response.Created || response.Canceled) {
+		return fmt.Errorf("the watch was not created: %s", response.CancelReason)
+	}
+	return err
+}
