@@ -77,6 +77,7 @@ nav:
       - Member replacement: operate/member-replacement.md
       - Node drains and PodDisruptionBudget: operate/nodes.md
       - Sizing: operate/sizing.md
+      - Memory and overload: operate/overload.md
       - Storage and volume expansion: operate/storage.md
       - Compaction and quota: operate/compaction.md
       - Pod customization: operate/pods.md

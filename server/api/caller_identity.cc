@@ -2,6 +2,7 @@
 
 #include "foundation/base/log.h"
 #include "server/apply/auth_requests.h"
+#include "server/rpc/host_list.h"
 
 namespace quorate::server::api {
 
@@ -44,6 +45,11 @@ Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
                                 const Result<auth::Caller>& before) {
   if (!state.tokens->enabled()) return auth::Caller{};
   return state.tokens->Reidentify(CredentialsOf(state, call), before);
+}
+
+budget::Flow FlowOf(std::string_view user, const rpc::Call& call) {
+  return std::hash<std::string_view>()(user.empty() ? rpc::WithoutPort(call.remote_address())
+                                                    : user);
 }
 
 Status CheckAuthenticated(const Context& context, const rpc::Call& call) {

@@ -35,6 +35,9 @@ Result<auth::Caller> Identify(const Context& context, const rpc::Call& call);
 Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
                                 const Result<auth::Caller>& before);
 
+// Whose share of the memory and of the loop a call takes: its user's, or without one its host's.
+budget::Flow FlowOf(std::string_view user, const rpc::Call& call);
+
 // Whether the call names a user that exists.
 Status CheckAuthenticated(const Context& context, const rpc::Call& call);
 

@@ -23,10 +23,12 @@
 #include "foundation/base/result.h"
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
+#include "server/api/blocked_reads.h"
 #include "server/api/usage.h"
 #include "server/apply/answer.h"
 #include "server/apply/applier.h"
 #include "server/auth/tokens.h"
+#include "server/budget/client_memory.h"
 #include "server/lease/lessor.h"
 #include "server/membership/cluster.h"
 #include "server/membership/reconfig_check.h"
@@ -142,7 +144,6 @@ struct Limits {
 };
 
 class ReadQueue;
-struct State;
 
 // Context: what a handler may use on any thread. It is always the base of a State.
 struct Context {
@@ -151,6 +152,7 @@ struct Context {
 
   apply::Identity identity;
   Limits limits;
+  budget::ClientMemory memory;
   node::Node* node = nullptr;
   const membership::Cluster* cluster = nullptr;  // only roster()
   Environment* environment = nullptr;
@@ -203,6 +205,7 @@ struct State : Context {
   watch::Hub* hub = nullptr;
   const io::Clock* clock = nullptr;
   mutable std::weak_ptr<ReadQueue> read_queue;  // while there are long reads
+  mutable BlockedReads blocked_reads;
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }
 

@@ -12,6 +12,9 @@ namespace {
 
 using Type = ClientVersions::Type;
 
+constexpr std::size_t kSmallWriteBytesMax = std::size_t{64} << 10U;
+constexpr std::size_t kProposalOverheadBytes = 2048;  // the call, its stream, and the log entry
+
 Status CheckCall(const Context& context, const rpc::Call& call, Served served, Type type) {
   if (served == Served::kAlways) return {};
   TRY(CheckAdmitted(context, call.tls()));
@@ -111,9 +114,24 @@ void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
   if (request.size() > context.limits.request_bytes_max) {
     return call->Fail(errors::RequestTooLarge());
   }
-  context.node->Propose(
-      id, std::move(request),
-      [call = std::move(call)](Result<std::string> answer) { call->Answer(std::move(answer)); });
+  const std::size_t cost = request.size() + kProposalOverheadBytes;
+  budget::Pool& pool =
+      *(cost <= kSmallWriteBytesMax ? context.memory.small_writes : context.memory.large_writes);
+  const budget::Flow flow = FlowOf(caller.user, *call);
+  budget::ReservationPtr reserved = pool.TryReserve(flow, cost);
+  // Flow control cannot hold back requests that fit a stream's first window, or JSON.
+  if (reserved == nullptr && pool.waiting_bytes(flow) > context.memory.waiting_write_bytes_max) {
+    return call->Fail(errors::TooManyRequests());
+  }
+  auto propose = [&context, id, call = std::move(call),
+                  request = std::move(request)](budget::ReservationPtr memory) mutable {
+    if (call->cancelled()) return;
+    context.node->Propose(id, std::move(request),
+                          [call = std::move(call), memory = std::move(memory)](
+                              Result<std::string> answer) { call->Answer(std::move(answer)); });
+  };
+  if (reserved != nullptr) return propose(std::move(reserved));
+  pool.Reserve(flow, cost, std::move(propose));
 }
 
 }  // namespace quorate::server::api

@@ -70,7 +70,7 @@ void CollectPrefix(const quoratepb::PrefixUsage& usage, const std::string& name,
 void ScanKeySpace(const State& state, const quoratepb::KeySpaceRequest& request,
                   std::function<bool()> cancelled,
                   std::function<void(quoratepb::KeySpaceResponse)> done) {
-  ReadQueue::Run(state,
+  ReadQueue::Run(state, budget::kServerFlow,
                  [scan = std::make_shared<KeySpaceScan>(request), cancelled = std::move(cancelled),
                   done = std::move(done)](const State& now, mvcc::ReadBudget& budget) {
                    if (cancelled()) return true;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "proto/rpc.pb.h"
+#include "server/api/budgeted_read.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/range_stream.h"
@@ -36,12 +37,16 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
       *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
   if (!allowed.ok()) return call->Fail(allowed.error());
   if (request.range_end().empty()) {
-    return call->Answer(state.applier->reads().Range(request, state.node->term()));
+    Result<std::string> answer = state.applier->reads().Range(request, state.node->term());
+    if (!answer.ok() || TryHoldSmallRead(state, *call, *caller, answer->size())) {
+      return call->Answer(std::move(answer));
+    }
   }
   auto task = state.applier->reads().StartRange(request, state.node->term());
   if (!task.ok()) return call->Fail(task.error());
   (*task)->AllowLazy();
-  AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller));
+  AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller),
+                 /*single_key=*/request.range_end().empty());
 }
 
 Status CheckRights(const State& state, const Caller& caller,
@@ -116,15 +121,17 @@ void ProposeIfSmallEnough(const State& state, CallPtr call, auth::Caller caller,
                           etcdserverpb::TxnRequest transaction) {
   auto check = std::make_shared<apply::WriteSizeCheck>(std::move(transaction), *state.store,
                                                        WriteLimitsOf(state));
-  ReadQueue::Run(state, [call = std::move(call), caller = std::move(caller), field,
-                         message = std::move(message),
-                         check = std::move(check)](const State& now, mvcc::ReadBudget& budget) {
-    if (call->cancelled()) return true;
-    const Result<bool> fits = check->Step(budget);
-    if (!fits.ok()) call->Fail(fits.error());
-    if (fits.ok() && *fits) ProposeAs(caller, now, call, field, message);
-    return !fits.ok() || *fits;
-  });
+  const budget::Flow flow = FlowOf(caller.user, *call);
+  ReadQueue::Run(
+      state, flow,
+      [call = std::move(call), caller = std::move(caller), field, message = std::move(message),
+       check = std::move(check)](const State& now, mvcc::ReadBudget& budget) {
+        if (call->cancelled()) return true;
+        const Result<bool> fits = check->Step(budget);
+        if (!fits.ok()) call->Fail(fits.error());
+        if (fits.ok() && *fits) ProposeAs(caller, now, call, field, message);
+        return !fits.ok() || *fits;
+      });
 }
 
 // Reads the request in place, because puts are the most frequent requests.
@@ -212,17 +219,18 @@ void ProposeIfRevisionsExist(const State& state, const CallPtr& call,
   }
   const auto check =
       std::make_shared<apply::RevisionCheck>(std::move(request), *state.store, *state.lessor);
-  ReadQueue::Run(state, [call, known, check](const State& now, mvcc::ReadBudget& budget) {
-    if (call->cancelled()) return true;
-    const Result<bool> exist = check->Step(budget);
-    if (!exist.ok()) call->Fail(exist.error());
-    if (exist.ok() && *exist) {
-      now.OnLoop([call, known, check](const State& later) {
-        ProposeAllowed(later, call, check->request(), known);
-      });
-    }
-    return !exist.ok() || *exist;
-  });
+  ReadQueue::Run(state, FlowOf(caller->user, *call),
+                 [call, known, check](const State& now, mvcc::ReadBudget& budget) {
+                   if (call->cancelled()) return true;
+                   const Result<bool> exist = check->Step(budget);
+                   if (!exist.ok()) call->Fail(exist.error());
+                   if (exist.ok() && *exist) {
+                     now.OnLoop([call, known, check](const State& later) {
+                       ProposeAllowed(later, call, check->request(), known);
+                     });
+                   }
+                   return !exist.ok() || *exist;
+                 });
 }
 
 void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest request) {

@@ -202,6 +202,26 @@ void CollectUsage(const Context& context, const rpc::ServerCounters& clients, Ex
   }
 }
 
+void CollectMemory(const Context& context, const rpc::ServerCounters& clients, Exposition& out) {
+  for (const auto& [name, pool] : context.memory.pools()) {
+    const budget::Pool::Usage usage = pool->usage();
+    out.Gauge("quorate_memory_pool_capacity_bytes", "Size of each memory pool in bytes.",
+              Number(pool->capacity()), {{"pool", name}});
+    out.Gauge("quorate_memory_pool_reserved_bytes",
+              "Bytes that requests have reserved in each memory pool.",
+              Number(usage.reserved_bytes), {{"pool", name}});
+    out.Gauge("quorate_memory_pool_waiting_requests",
+              "Number of requests that wait for each memory pool.", Number(usage.waiting),
+              {{"pool", name}});
+    out.Counter("quorate_memory_pool_delayed_requests_total",
+                "Number of requests that had to wait for each memory pool.", Number(usage.delayed),
+                {{"pool", name}});
+  }
+  out.Counter("quorate_stalled_calls_total",
+              "Number of gRPC calls reset because their client had stopped reading or sending.",
+              Number(clients.stalled_calls.load()));
+}
+
 void CollectPeers(const Context& context, Exposition& out) {
   const membership::Liveness liveness = context.environment->liveness();
   const std::string self = ToHex(context.identity.member.value);
@@ -284,6 +304,7 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
         CollectGuards(counters.guards, *out);
         CollectTimings(context.usage, counters, *out);
         CollectUsage(context, clients.counters(), *out);
+        CollectMemory(context, clients.counters(), *out);
         CollectPeers(context, *out);
         CollectTraffic(context, *out);
         CollectProcess(context, *out);

@@ -71,6 +71,8 @@ class ObservedCall final : public rpc::UnaryCall {
   net::EventLoop& loop() const override { return call_->loop(); }
   bool cancelled() const override { return call_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override { call_->OnCancel(std::move(cancelled)); }
+  void Hold(const budget::ReservationPtr& memory) override { call_->Hold(memory); }
+  std::size_t memory_factor() const override { return call_->memory_factor(); }
   void NoteUser(std::string_view user) const override {
     if (user_.empty()) user_ = user;
   }

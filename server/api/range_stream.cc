@@ -6,9 +6,9 @@
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
+#include "server/api/budgeted_read.h"
 #include "server/api/caller_identity.h"
 #include "server/api/observed_call.h"
-#include "server/api/read_queue.h"
 #include "server/apply/check.h"
 #include "server/mvcc/range_task.h"
 
@@ -63,6 +63,31 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   }
 
  private:
+  class Page final : public BudgetedRead {
+   public:
+    Page(const State& now, std::shared_ptr<PageReader> reader,
+         std::unique_ptr<mvcc::RangeTask> task)
+        : BudgetedRead(now, *reader->stream_, reader->caller_),
+          reader_(std::move(reader)),
+          task_(std::move(task)) {}
+
+   private:
+    Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
+      if (!TRY(task_->Measure(slice))) return std::optional<Need>();
+      return std::optional(Need{.bytes = task_->bytes()});
+    }
+    Result<Progress> Write(mvcc::ReadBudget& slice) override {
+      if (!TRY(task_->Step(slice))) return Progress::kMore;
+      if (auto memory = TakeMemory()) reader_->memory_ = std::move(memory);
+      reader_->Take(state(), task_->Take());
+      return Progress::kDone;
+    }
+    void Fail(Error error) override { reader_->stream_->Finish(std::move(error)); }
+
+    const std::shared_ptr<PageReader> reader_;
+    const std::unique_ptr<mvcc::RangeTask> task_;
+  };
+
   // A target without an order means ascending. Such a range cannot be continued at a key.
   bool is_sorted() const { return request_.sort_target() != etcdserverpb::RangeRequest::KEY; }
 
@@ -78,19 +103,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     }
     auto page = state.store->StartRange(query);
     if (!page.ok()) return stream_->Finish(page.error());
-    ReadQueue::Run(
-        state,
-        [self = shared_from_this(), task = std::shared_ptr<mvcc::RangeTask>(std::move(*page))](
-            const State& now, mvcc::ReadBudget& budget) { return self->Read(now, *task, budget); });
-  }
-
-  // Returns true when the page has been read, or the stream has ended.
-  bool Read(const State& state, mvcc::RangeTask& page, mvcc::ReadBudget& budget) {
-    if (stream_->cancelled()) return true;
-    const Result<bool> done = page.Step(budget);
-    if (!done.ok()) stream_->Finish(done.error());
-    if (done.ok() && *done) Take(state, page.Take());
-    return !done.ok() || *done;
+    std::make_shared<Page>(state, shared_from_this(), std::move(*page))->Run();
   }
 
   void Take(const State& state, mvcc::RangeAnswer page) {
@@ -143,6 +156,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     message.reserve(response.size() + fields::kVarintSizeMax);
     fields::AppendText(message, 1, response);
     stream_->Send(std::move(message));
+    if (memory_ != nullptr) stream_->Hold(std::exchange(memory_, nullptr));
   }
 
   const StreamPtr stream_;
@@ -151,8 +165,9 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   std::chrono::steady_clock::time_point began_;
   std::size_t sent_bytes_ = 0;
   auth::Caller caller_;
-  Revision revision_;  // of the store when the first page was read
-  std::string rows_;   // read, but not sent yet
+  Revision revision_;              // of the store when the first page was read
+  std::string rows_;               // read, but not sent yet
+  budget::ReservationPtr memory_;  // for rows_
   std::int64_t count_ = 0;
   bool more_ = false;
   bool waits_ = false;  // until the client has read more

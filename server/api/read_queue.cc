@@ -14,7 +14,7 @@ constexpr auto kTurnTimeMax = std::chrono::microseconds(500);
 
 }  // namespace
 
-void ReadQueue::Run(const State& state, Step step) {
+void ReadQueue::Run(const State& state, budget::Flow flow, Step step) {
   mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
   if (step(state, budget)) return;
   std::shared_ptr<ReadQueue> queue = state.read_queue.lock();
@@ -23,7 +23,9 @@ void ReadQueue::Run(const State& state, Step step) {
     state.read_queue = queue;
     Post(state, queue);
   }
-  queue->reads_.push_back(std::move(step));
+  const auto [reads, is_new] = queue->reads_.try_emplace(flow);
+  reads->second.push_back(std::move(step));
+  if (is_new) queue->rotation_.push_back(flow);
 }
 
 void ReadQueue::Post(const State& state, std::shared_ptr<ReadQueue> queue) {
@@ -42,11 +44,19 @@ void ReadQueue::RunTurn(const State& state) {
   const io::Clock::Instant until = state.clock->Now() + kTurnTimeMax;
   mvcc::ReadBudget turn(mvcc::ReadBudget::kSlice);
   do {
-    Step step = std::move(reads_.front());
-    reads_.pop_front();
+    const budget::Flow flow = rotation_.front();
+    rotation_.pop_front();
+    std::deque<Step>& reads = reads_.at(flow);
+    Step step = std::move(reads.front());
+    reads.pop_front();
     const std::size_t granted = std::min(kStepUnits, turn.left());
     mvcc::ReadBudget budget(granted);
-    if (!step(state, budget)) reads_.push_back(std::move(step));
+    if (!step(state, budget)) reads.push_back(std::move(step));
+    if (reads.empty()) {
+      reads_.erase(flow);
+    } else {
+      rotation_.push_back(flow);
+    }
     turn.Spend(std::max<std::size_t>(granted - budget.left(), 1));
   } while (!reads_.empty() && !turn.spent() && state.clock->Now() < until);
 }

@@ -1,10 +1,10 @@
 // ReadQueue: runs long reads in slices, between the other work of the raft+apply loop.
 //
 // A new read gets a short step at once, which is enough for most. The others then take steps in
-// rotation. One turn of the loop runs one slice of these, however many reads there are, and less if
-// the rows have to come from the disk.
+// rotation: first by flow, then within it. One turn of the loop runs one slice of these, however
+// many reads there are, and less if the rows have to come from the disk.
 //
-//   ReadQueue::Run(state, [task, call](const State&, mvcc::ReadBudget& budget) { return ...; });
+//   ReadQueue::Run(state, flow, [task](const State&, mvcc::ReadBudget& budget) { return ...; });
 //
 // Ownership: the queue exists only while it has reads, and belongs to the function that it has
 //   posted to the loop. So the reads end when the node drops that function, before the store does.
@@ -14,6 +14,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <unordered_map>
 
 #include "server/api/context.h"
 #include "server/mvcc/read_budget.h"
@@ -25,13 +26,14 @@ class ReadQueue {
   // Takes one step of a read. Returns true when the read has ended, for whatever reason.
   using Step = std::function<bool(const State&, mvcc::ReadBudget&)>;
 
-  static void Run(const State& state, Step step);
+  static void Run(const State& state, budget::Flow flow, Step step);
 
  private:
   static void Post(const State& state, std::shared_ptr<ReadQueue> queue);
   void RunTurn(const State& state);
 
-  std::deque<Step> reads_;
+  std::unordered_map<budget::Flow, std::deque<Step>> reads_;
+  std::deque<budget::Flow> rotation_;  // the keys of reads_
 };
 
 }  // namespace quorate::server::api

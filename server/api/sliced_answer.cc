@@ -1,85 +1,140 @@
 #include "server/api/sliced_answer.h"
 
+#include <algorithm>
+#include <atomic>
 #include <utility>
 
-#include "server/api/read_queue.h"
+#include "server/api/budgeted_read.h"
 #include "server/auth/auth_store.h"
 
 namespace quorate::server::api {
 namespace {
 
+// A response in parts reserves up to this part of its pool, so one flow runs four of them at a
+// time.
+constexpr std::size_t kResponsesInPartsMax = 8;
+constexpr std::size_t kUnsentPartBytesMax = std::size_t{4} << 20U;
+
+// Counts the bytes of the parts that the transport still has. Any thread.
+class UnsentParts : public std::enable_shared_from_this<UnsentParts> {
+ public:
+  // `wake` is called when they fall to half of `bytes_max`.
+  UnsentParts(std::size_t bytes_max, std::function<void()> wake)
+      : bytes_max_(bytes_max), wake_(std::move(wake)) {}
+
+  bool full() const { return bytes_ > bytes_max_; }
+  std::shared_ptr<ByteSource> Track(std::unique_ptr<ByteSource> part) {
+    bytes_ += part->size();
+    return {part.release(), [self = shared_from_this()](ByteSource* sent) {
+              self->Remove(std::unique_ptr<ByteSource>(sent)->size());
+            }};
+  }
+
+ private:
+  void Remove(std::size_t bytes) {
+    const std::size_t before = bytes_.fetch_sub(bytes);
+    if (before > bytes_max_ / 2 && before - bytes <= bytes_max_ / 2) wake_();
+  }
+
+  const std::size_t bytes_max_;
+  const std::function<void()> wake_;
+  std::atomic<std::size_t> bytes_{0};
+};
+
 template <typename Task>
-class SlicedAnswer {
+class SlicedAnswer final : public BudgetedRead {
  public:
   // `response` is the task, or a part of it.
-  SlicedAnswer(std::shared_ptr<rpc::UnaryCall> call, std::unique_ptr<Task> task,
-               apply::ResponseTask& response)
-      : call_(std::move(call)), task_(std::move(task)), response_(response) {
+  SlicedAnswer(const State& now, std::shared_ptr<rpc::UnaryCall> call, std::unique_ptr<Task> task,
+               apply::ResponseTask& response, auth::Caller caller, bool single_key)
+      : BudgetedRead(now, *call, caller),
+        call_(std::move(call)),
+        task_(std::move(task)),
+        response_(response),
+        caller_(std::move(caller)),
+        single_key_(single_key) {
     if (call_->accepts_parts()) response_.AllowParts();
   }
   SlicedAnswer(const SlicedAnswer&) = delete;
   SlicedAnswer& operator=(const SlicedAnswer&) = delete;
 
-  ~SlicedAnswer() {
-    while (response_.part_taken() && !ended_) {
-      mvcc::ReadBudget budget(mvcc::ReadBudget::kSlice);
-      Step(budget, [] { return Status(); });
+  ~SlicedAnswer() override {
+    if (!response_.part_taken() || ended_ || call_->cancelled()) return;
+    const budget::ReservationPtr rest = state().memory.large_reads->TryReserve(
+        budget::kServerFlow, response_.size() - response_.taken_bytes());
+    if (rest == nullptr) return;
+    call_->Hold(rest);
+    while (!ended_) {
+      mvcc::ReadBudget slice(mvcc::ReadBudget::kSlice);
+      if (const Status written = WriteSlice(slice); !written.ok()) Fail(written.error());
     }
   }
 
-  // Returns true when the call has ended. `may_send` is asked before the first byte leaves.
-  template <typename MaySend>
-  bool Step(mvcc::ReadBudget& budget, const MaySend& may_send) {
-    const Result<bool> done = call_->cancelled() ? Result<bool>(true) : Advance(budget, may_send);
-    if (!done.ok()) call_->Fail(done.error());
-    ended_ = !done.ok() || *done;
-    return ended_;
+ private:
+  Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
+    if (!TRY(task_->Measure(slice))) return std::optional<Need>();
+    std::size_t bytes = response_.size();
+    if (response_.in_parts()) {
+      bytes = std::min(bytes, state().memory.large_reads->capacity() / kResponsesInPartsMax);
+      // The buffer of a part is up to twice its size.
+      unsent_ =
+          std::make_shared<UnsentParts>(std::min(bytes / 2, kUnsentPartBytesMax), MakeWaker());
+    }
+    return std::optional(Need{bytes, single_key_});
   }
 
- private:
-  template <typename MaySend>
-  Result<bool> Advance(mvcc::ReadBudget& budget, const MaySend& may_send) {
-    const bool complete = TRY(task_->Step(budget));
-    if (!complete && !response_.part_ready()) return false;
-    if (!response_.part_taken()) TRY(may_send());
-    if (!complete || response_.part_taken()) {
-      call_->ReplyPart(response_.size(), response_.TakePart());
+  Result<Progress> Write(mvcc::ReadBudget& slice) override {
+    if (unsent_ != nullptr && unsent_->full()) return Progress::kBlocked;
+    TRY(WriteSlice(slice));
+    return ended_ ? Progress::kDone : Progress::kMore;
+  }
+
+  Status WriteSlice(mvcc::ReadBudget& slice) {
+    ended_ = TRY(task_->Step(slice));
+    if (!ended_ && !response_.part_ready()) return {};
+    if (!response_.part_taken()) TRY(state().auth_store().CheckUnchanged(caller_));
+    if (const auto memory = TakeMemory()) call_->Hold(memory);
+    if (!ended_ || response_.part_taken()) {
+      call_->ReplyPart(response_.size(), unsent_->Track(response_.TakePart()));
     } else if (response_.is_lazy()) {
       call_->ReplyFrom(response_.TakePart());
     } else {
       call_->Reply(response_.Take());
     }
-    return complete;
+    return {};
+  }
+
+  void Fail(Error error) override {
+    ended_ = true;
+    call_->Fail(std::move(error));
   }
 
   const std::shared_ptr<rpc::UnaryCall> call_;
   const std::unique_ptr<Task> task_;
   apply::ResponseTask& response_;
+  const auth::Caller caller_;
+  const bool single_key_;
+  std::shared_ptr<UnsentParts> unsent_;  // of a response in parts
   bool ended_ = false;
 };
-
-template <typename Task>
-void RunSlices(const State& state, std::shared_ptr<rpc::UnaryCall> call, std::unique_ptr<Task> task,
-               apply::ResponseTask& response, auth::Caller caller) {
-  auto answer = std::make_shared<SlicedAnswer<Task>>(std::move(call), std::move(task), response);
-  ReadQueue::Run(state, [answer = std::move(answer), caller = std::move(caller)](
-                            const State& now, mvcc::ReadBudget& budget) {
-    return answer->Step(budget, [&] { return now.auth_store().CheckUnchanged(caller); });
-  });
-}
 
 }  // namespace
 
 void AnswerInSlices(const State& state, std::shared_ptr<rpc::UnaryCall> call,
-                    std::unique_ptr<apply::ResponseTask> task, auth::Caller caller) {
+                    std::unique_ptr<apply::ResponseTask> task, auth::Caller caller,
+                    bool single_key) {
   apply::ResponseTask& response = *task;
-  RunSlices(state, std::move(call), std::move(task), response, std::move(caller));
+  std::make_shared<SlicedAnswer<apply::ResponseTask>>(state, std::move(call), std::move(task),
+                                                      response, std::move(caller), single_key)
+      ->Run();
 }
 
 void AnswerInSlices(const State& state, std::shared_ptr<rpc::UnaryCall> call,
                     std::unique_ptr<apply::ReadTxnTask> task, auth::Caller caller) {
   apply::ResponseTask& response = task->response();
-  RunSlices(state, std::move(call), std::move(task), response, std::move(caller));
+  std::make_shared<SlicedAnswer<apply::ReadTxnTask>>(
+      state, std::move(call), std::move(task), response, std::move(caller), /*single_key=*/false)
+      ->Run();
 }
 
 }  // namespace quorate::server::api

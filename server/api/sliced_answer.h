@@ -1,10 +1,10 @@
 // AnswerInSlices: runs a Range or a read-only Txn in the read queue, and answers its call.
 //
-// A large response leaves in parts while it is written. If the member stops after the first part,
-// the rest is still written and sent: gRPC clients report a message that breaks off as Internal,
-// and do not try another member.
+// A large response leaves in parts, and is written only as fast as its client reads. If the member
+// stops after the first part, the rest is still written and sent if there is memory for it: gRPC
+// clients report a message that breaks off as Internal, and do not try another member.
 //
-// Ownership: the read queue owns the task, and drops it before the store ends.
+// Ownership: see BudgetedRead.
 // Thread: the raft+apply loop.
 #pragma once
 
@@ -20,7 +20,8 @@ namespace quorate::server::api {
 
 // The call fails if what `caller` may read changes before the first byte leaves.
 void AnswerInSlices(const State& state, std::shared_ptr<rpc::UnaryCall> call,
-                    std::unique_ptr<apply::ResponseTask> task, auth::Caller caller);
+                    std::unique_ptr<apply::ResponseTask> task, auth::Caller caller,
+                    bool single_key);
 void AnswerInSlices(const State& state, std::shared_ptr<rpc::UnaryCall> call,
                     std::unique_ptr<apply::ReadTxnTask> task, auth::Caller caller);
 

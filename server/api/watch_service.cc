@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <span>
 #include <utility>
 
 #include "foundation/base/bytes.h"
@@ -11,12 +12,11 @@
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/stream_throttle.h"
+#include "server/api/watch_output.h"
 
 namespace quorate::server::api {
 namespace {
 
-// How many bytes a stream may have queued before its watchers must wait.
-constexpr std::size_t kEventsQueuedBytesMax = 4 << 20;
 // Responses of this size and more are split if the watcher allows it. As in etcd, the limit is that
 // of a request plus 512 KiB.
 constexpr std::size_t kFragmentOverhead = 512 * 1024;
@@ -72,11 +72,14 @@ std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& r
 // Thread: everything but throttle() and TakeWasFull on the raft+apply loop.
 class WatchStream final : public watch::Sink, public std::enable_shared_from_this<WatchStream> {
  public:
-  WatchStream(const Context& context, std::shared_ptr<rpc::Stream> stream)
-      : context_(context), stream_(std::move(stream)) {}
+  WatchStream(const Context& context, std::shared_ptr<rpc::Stream> stream,
+              std::shared_ptr<RecentBatches> batches)
+      : context_(context), stream_(std::move(stream)), batches_(std::move(batches)) {}
 
   void Open(const State& state) {
     id_ = state.hub->Open(*this);
+    output_ = std::make_shared<WatchOutput>(state, *stream_, *batches_, was_full_,
+                                            [&state, id = id_] { state.hub->Resume(id); });
     ScheduleProgress(state);
   }
 
@@ -88,6 +91,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     throttle_.Remove(*stream_, bytes);
     if (request.has_create_request()) {
       if (caller.ok()) user_ = caller->user;
+      output_->SetFlow(FlowOf(user_, *stream_));
       Create(state, request.create_request(), caller);
     } else if (request.has_cancel_request()) {
       state.hub->Cancel(id_, request.cancel_request().watch_id());
@@ -99,26 +103,20 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
   // Whether watchers may be waiting for the stream to drain. Called on the stream's thread.
   bool TakeWasFull() { return was_full_.exchange(false); }
 
-  void Drained(const State& state) {
-    if (stream_ != nullptr) state.hub->Resume(id_);
+  void Drained() {
+    if (stream_ != nullptr) output_->Drained();
   }
 
   // Leaves the hub, and ends the stream if its client is still there.
   void Close(const State& state, Status status) {
     if (stream_ == nullptr) return;
     state.hub->Close(id_);
+    output_.reset();
     const auto stream = std::exchange(stream_, nullptr);
     stream->Finish(std::move(status));
   }
 
-  bool HasRoom() const override {
-    if (stream_ == nullptr) return false;
-    if (stream_->buffered_bytes() < kEventsQueuedBytesMax) return true;
-    // The stream may have drained before the flag was set, so look again. The exchange makes that
-    // visible.
-    was_full_.exchange(true);
-    return stream_->buffered_bytes() < kEventsQueuedBytesMax;
-  }
+  bool HasRoom() const override { return stream_ != nullptr && output_->HasRoom(); }
 
   std::string_view user() const override { return ReportedUser(user_, *stream_); }
   std::string_view client() const override { return stream_->remote_address(); }
@@ -129,15 +127,15 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   bool Offer(watch::Response& response) override {
     if (stream_ == nullptr) return true;
-    if (!response.events.empty() && !HasRoom()) return false;
-    const std::size_t limit = context_.limits.request_bytes_max + kFragmentOverhead;
     std::size_t bytes = 0;
     for (const auto& event : response.events) bytes += event->size();
-    if (response.fragment_allowed && bytes >= limit && response.events.size() > 1) {
-      SendFragments(response, limit);
-    } else {
-      Send(response, 0, response.events.size(), false);
-    }
+    if (bytes >= WatchOutput::kSmallBytes) return OfferLarge(response, bytes);
+    std::string out = EncodeHead(response, /*more=*/false);
+    if (bytes > 0 && !output_->AdmitSmall(out.size() + bytes)) return false;
+    out.reserve(out.size() + bytes);
+    for (const auto& event : response.events) out += *event;
+    Count(response.events.size(), out.size());
+    stream_->Send(std::move(out));
     return true;
   }
 
@@ -153,26 +151,36 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
                                       .created = true,
                                       .canceled = true,
                                       .cancel_reason = std::move(reason)};
-        return Send(refusal, 0, 0, false);
+        return stream_->Send(EncodeHead(refusal, /*more=*/false));
       }
     }
     state.hub->Create(id_, FromProto(request));
   }
 
-  void SendFragments(const watch::Response& response, std::size_t limit) {
-    std::size_t begin = 0;
-    while (begin < response.events.size()) {
-      std::size_t end = begin;
+  bool OfferLarge(const watch::Response& response, std::size_t total_bytes) {
+    const EventBatchPtr batch = output_->AdmitLarge(response.events, total_bytes);
+    if (batch == nullptr) return false;
+    const std::size_t limit = response.fragment_allowed
+                                  ? context_.limits.request_bytes_max + kFragmentOverhead
+                                  : SIZE_MAX;
+    for (std::span<const watch::EventBytes> rest = batch->events; !rest.empty();) {
+      std::size_t count = 0;
       std::size_t bytes = 0;
       do {
-        bytes += response.events[end++]->size();
-      } while (end < response.events.size() && bytes + response.events[end]->size() < limit);
-      Send(response, begin, end, end < response.events.size());
-      begin = end;
+        bytes += rest[count++]->size();
+      } while (count < rest.size() && bytes + rest[count]->size() < limit);
+      const auto message =
+          MakeEventMessage(EncodeHead(response, count < rest.size()), batch, rest.first(count));
+      Count(count, message->size());
+      stream_->SendFrom(message);
+      rest = rest.subspan(count);
     }
+    stream_->Hold(batch->memory);
+    return true;
   }
 
-  void Send(const watch::Response& response, std::size_t begin, std::size_t end, bool more) {
+  // All fields but the events.
+  std::string EncodeHead(const watch::Response& response, bool more) const {
     std::string out;
     fields::AppendText(out, 1, context_.Header(response.revision));
     fields::AppendUnlessZero(out, 2, response.watch_id);
@@ -181,9 +189,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     fields::AppendUnlessZero(out, 5, response.compact_revision.value);
     if (!response.cancel_reason.empty()) fields::AppendText(out, 6, response.cancel_reason);
     fields::AppendFlag(out, 7, more);
-    for (std::size_t i = begin; i < end; ++i) out += *response.events[i];
-    Count(end - begin, out.size());
-    stream_->Send(std::move(out));
+    return out;
   }
 
   void Count(std::size_t events, std::size_t bytes) {
@@ -209,17 +215,20 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   const Context& context_;
   std::shared_ptr<rpc::Stream> stream_;  // null once closed
+  const std::shared_ptr<RecentBatches> batches_;
+  std::shared_ptr<WatchOutput> output_;  // while it is open
   watch::StreamId id_ = 0;
   std::string user_;  // who has created the latest watcher
   std::size_t sent_events_ = 0;
   std::size_t sent_bytes_ = 0;
   std::size_t reported_bytes_ = 0;
   StreamThrottle throttle_;
-  mutable std::atomic<bool> was_full_{false};
+  std::atomic<bool> was_full_{false};
 };
 
-void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& stream) {
-  auto watch = std::make_shared<WatchStream>(context, stream);
+void Watch(const Context& context, LeaderWatch& leader_watch,
+           const std::shared_ptr<RecentBatches>& batches, const StreamPtr& stream) {
+  auto watch = std::make_shared<WatchStream>(context, stream, batches);
   const auto on_loop = [&context](auto task) { context.OnLoop(std::move(task)); };
   leader_watch.Register(stream, [on_loop, weak = std::weak_ptr(watch)] {
     on_loop([weak](const State& state) {
@@ -245,7 +254,7 @@ void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& s
   });
   // A stream drains after nearly every event, and a task would cost the loop a turn each time.
   stream->OnDrained([on_loop, watch] {
-    if (watch->TakeWasFull()) on_loop([watch](const State& state) { watch->Drained(state); });
+    if (watch->TakeWasFull()) on_loop([watch](const State& /*state*/) { watch->Drained(); });
   });
   // A client that will send no more requests still wants its events. So the half-close is ignored,
   // and only a cancel ends the stream.
@@ -260,7 +269,8 @@ void RegisterWatch(rpc::Router& router, const Context& context, LeaderWatch& lea
   const Gate gate(router, context, "etcdserverpb.Watch");
   gate.Stream(
       "Watch", Served::kByVoters,
-      [&context, &leader_watch](const StreamPtr& stream) { Watch(context, leader_watch, stream); },
+      [&context, &leader_watch, batches = std::make_shared<RecentBatches>()](
+          const StreamPtr& stream) { Watch(context, leader_watch, batches, stream); },
       /*endless=*/true);
 }
 

@@ -43,6 +43,7 @@ ClientApi::ClientApi(const Parts& parts)
       leader_watch_(context_) {
   context_.identity = parts.identity;
   context_.limits = parts.limits;
+  context_.memory = parts.memory;
   context_.node = parts.driver;
   context_.applier = &parts.machine->applier();
   context_.store = &parts.machine->store();
@@ -57,6 +58,14 @@ ClientApi::ClientApi(const Parts& parts)
   Register(*parts.ports, *parts.counters, parts.tls);
   if (parts.gateway) RegisterGateway(*parts.ports, *parts.gateway);
   RegisterEtcd2(*parts.ports, parts.discovery_service);
+}
+
+void ClientApi::EndWaitingCalls() {
+  for (const auto& [name, pool] : context_.memory.pools()) {
+    // Requests that are still to be received get their error when they have arrived.
+    if (pool != context_.memory.requests.get()) pool->DropWaiters();
+  }
+  context_.blocked_reads.Clear();
 }
 
 void ClientApi::Stop() {

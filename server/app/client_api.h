@@ -36,6 +36,7 @@ class ClientApi {
   struct Parts {
     apply::Identity identity;
     api::Limits limits;
+    budget::ClientMemory memory;
     std::string data_dir;
     std::chrono::nanoseconds request_timeout;
     const io::Clock* clock;
@@ -57,6 +58,9 @@ class ClientApi {
   const api::State& context() const { return context_; }
   api::LeaderWatch& leader_watch() { return leader_watch_; }
 
+  // Ends the calls that wait for memory or for their client. Call on the raft+apply loop, after the
+  // node has stopped.
+  void EndWaitingCalls();
   // Stops the threads for client snapshots and password hashing. REQUIRES: their calls have ended,
   // and the node has stopped.
   void Stop();

@@ -5,7 +5,6 @@
 
 #include "server/auth/password.h"
 #include "server/boot/boot.h"
-#include "server/boot/storage_budget.h"
 #include "server/duties/rejections.h"
 #include "server/membership/version.h"
 #include "server/process/process_facts.h"
@@ -52,7 +51,7 @@ rpc::ServerOptions RpcOptions(const config::Options& options) {
 
 }  // namespace
 
-node::Options NodeOptions(const config::Options& options) {
+node::Options NodeOptions(const config::Options& options, const boot::MemberBudget& budget) {
   node::Options node;
   node.heartbeat_interval = options.heartbeat_interval;
   node.election_timeout = options.election_timeout;
@@ -62,6 +61,7 @@ node::Options NodeOptions(const config::Options& options) {
   node.request_bytes_max = options.max_request_bytes;
   node.snapshot_count = options.snapshot_count;
   node.catch_up_entries = options.snapshot_catchup_entries;
+  node.log_bytes_max = budget.log_bytes;
   return node;
 }
 
@@ -87,6 +87,7 @@ peer::Options PeerOptions(const config::Options& options, const apply::Identity&
 }
 
 statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
+                                                const boot::MemberBudget& budget,
                                                 const apply::Identity& self) {
   statemachine::MachineOptions machine;
   machine.cluster = self.cluster;
@@ -94,7 +95,8 @@ statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
   machine.max_learners = options.max_learners;
   machine.quota_bytes = options.quota_backend_bytes;
   machine.write_response_bytes_max = options.max_write_response_bytes;
-  machine.record_cache_bytes = boot::ReadStorageBudget(options).record_cache_bytes;
+  machine.record_cache_bytes = budget.record_cache_bytes;
+  machine.watch_round.read_bytes = budget.clients.watch_round_bytes;
   machine.lease_ttl_min = LeaseTtlMin(options);
   machine.lease_extension = options.election_timeout;
   machine.leases_run_out = !options.read_only;
@@ -156,6 +158,7 @@ Result<auth::TokenOptions> AuthOptions(const config::Options& options) {
 }
 
 Result<listeners::Ports::Options> PortOptions(const config::Options& options,
+                                              const boot::MemberBudget& budget,
                                               const listeners::MemberTls& tls) {
   net::ListenOptions listen;
   listen.connections_max = TRY(ConnectionsMax());
@@ -176,6 +179,8 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
   // Clients leave an eighth to the peers, and to the probes at the metrics port.
   ports.clients.connections_max -= listen.connections_max / 8;
   ports.rpc = RpcOptions(options);
+  ports.rpc.request_pool = budget.clients.requests;
+  ports.rpc.answers_bytes_max = budget.clients.unreserved_response_bytes_max;
   ports.cors = options.cors;
   ports.hosts = options.host_whitelist;
   return ports;

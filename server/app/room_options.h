@@ -11,6 +11,7 @@
 #include "server/api/context.h"
 #include "server/apply/answer.h"
 #include "server/auth/tokens.h"
+#include "server/boot/member_budget.h"
 #include "server/config/options.h"
 #include "server/duties/auto_compaction.h"
 #include "server/gateway/gateway.h"
@@ -24,13 +25,14 @@
 
 namespace quorate::server::app {
 
-node::Options NodeOptions(const config::Options& options);
+node::Options NodeOptions(const config::Options& options, const boot::MemberBudget& budget);
 // Only what the flags say: the directory and how many segments to keep.
 node::LogWriter::Parts LogParts(const config::Options& options);
 // tls: for connections to other members.
 peer::Options PeerOptions(const config::Options& options, const apply::Identity& self,
                           std::shared_ptr<tls::TlsClient> tls);
 statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
+                                                const boot::MemberBudget& budget,
                                                 const apply::Identity& self);
 api::Limits ApiLimits(const config::Options& options);
 // nullopt: --enable-grpc-gateway=false.
@@ -44,6 +46,7 @@ Result<auth::TokenOptions> AuthOptions(const config::Options& options);
 // Also reads how many files the process may open. Errors: FailedPrecondition when these are too
 // few.
 Result<listeners::Ports::Options> PortOptions(const config::Options& options,
+                                              const boot::MemberBudget& budget,
                                               const listeners::MemberTls& tls);
 
 }  // namespace quorate::server::app

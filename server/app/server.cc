@@ -80,6 +80,7 @@ struct Server::Impl {
   void CloseData(bool flush);
 
   const config::Options options;
+  const boot::MemberBudget budget = boot::ReadMemberBudget(options);
   process::Termination termination;
   io::RealClock clock;
   io::RealRandom random;
@@ -130,7 +131,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenTls() {
 }
 
 std::optional<guard::ExitReason> Server::Impl::BindPorts() {
-  const auto port_options = PortOptions(options, tls);
+  const auto port_options = PortOptions(options, budget, tls);
   if (!port_options.ok())
     return guard::ExitReason{ExitCode::kStartFailed, port_options.error().message};
   auto bound = listeners::Ports::Bind(*port_options);
@@ -180,7 +181,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenData() {
 std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   const Status intact = boot::DamageMarker(disk, options.data_dir).VerifyIfMarked(*boot.backend);
   if (!intact.ok()) return boot::ToExitReason(intact.error());
-  auto machine_options = MakeMachineOptions(options, {boot.cluster, boot.self});
+  auto machine_options = MakeMachineOptions(options, budget, {boot.cluster, boot.self});
   machine_options.observer = &observer;
   auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
                                             services, *tokens);
@@ -234,7 +235,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
     const boot::DamageMarker marker(disk, options.data_dir);
     termination.End(marker.RecordDamage(machine->backend()).value_or(reason));
   };
-  auto opened = node::Driver::Open(std::move(parts), NodeOptions(options));
+  auto opened = node::Driver::Open(std::move(parts), NodeOptions(options, budget));
   if (!opened.ok()) return boot::ToExitReason(opened.error());
   driver = std::move(*opened);
   services.SetParts({.loop = &ports->peer_loop(),
@@ -253,8 +254,9 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
   client_api = std::make_unique<ClientApi>(
       ClientApi::Parts{.identity = {boot.cluster, boot.self},
                        .limits = ApiLimits(options),
+                       .memory = budget.clients,
                        .data_dir = options.data_dir,
-                       .request_timeout = NodeOptions(options).request_timeout(),
+                       .request_timeout = NodeOptions(options, budget).request_timeout(),
                        .clock = &clock,
                        .disk = &disk,
                        .ports = ports.get(),
@@ -390,6 +392,7 @@ void Server::Impl::StopNode() {
     if (guard != nullptr) guard->Stop();
   });
   if (node_loop != nullptr) node_loop->Stop();
+  if (client_api != nullptr) ports->peer_loop().RunSync([this] { client_api->EndWaitingCalls(); });
 }
 
 void Server::Impl::EndConnections() {

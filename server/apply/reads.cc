@@ -20,9 +20,14 @@ ReadTxnTask::ReadTxnTask(etcdserverpb::TxnRequest request, mvcc::Store& store,
   response_.SetHeader(header);
 }
 
-Result<bool> ReadTxnTask::Step(mvcc::ReadBudget& budget) {
+Result<bool> ReadTxnTask::Measure(mvcc::ReadBudget& budget) {
   if (!TRY(path_.Step(budget))) return false;
   if (!std::exchange(described_, true)) TRY(DescribeReadTxn(path_, store_, response_));
+  return response_.Measure(budget);
+}
+
+Result<bool> ReadTxnTask::Step(mvcc::ReadBudget& budget) {
+  if (!TRY(Measure(budget))) return false;
   return response_.Step(budget);
 }
 

@@ -27,7 +27,8 @@ class ReadTxnTask {
  public:
   ReadTxnTask(etcdserverpb::TxnRequest request, mvcc::Store& store, std::string_view header);
 
-  // Returns true when the response is complete.
+  // As in ResponseTask.
+  Result<bool> Measure(mvcc::ReadBudget& budget);
   Result<bool> Step(mvcc::ReadBudget& budget);
   ResponseTask& response() { return response_; }
 

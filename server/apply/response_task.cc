@@ -41,7 +41,9 @@ void ResponseTask::SetHeader(std::string_view header) {
 }
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
-  if (!measured_ && !TRY(Measure(budget))) return false;
+  if (!TRY(Measure(budget))) return false;
+  if (!std::exchange(allocated_, true))
+    out_.reserve(in_parts_ ? 2 * kPartBytes : size_ + spare_bytes_);
   for (; next_ < items_.size(); ++next_) {
     if (!TRY(Write(items_[next_], budget))) return false;
   }
@@ -82,6 +84,7 @@ std::unique_ptr<ByteSource> ResponseTask::TakePart() {
 }
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
+  if (measured_) return true;
   for (; next_ < items_.size(); ++next_) {
     Item& item = items_[next_];
     if (item.kind != Kind::kRange) continue;
@@ -92,14 +95,14 @@ Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
     // A sorted range holds its rows. Once the response is too large, only their size matters.
     if (range_bytes_ > std::min(range_bytes_max_, mvcc::kAnswerBytesMax)) item.range.reset();
   }
-  TRY(Reserve());
+  TRY(ComputeSizes());
   measured_ = true;
   next_ = 0;
   return true;
 }
 
-// Computes the sizes of the nested messages and of the whole response, and makes room for it.
-Status ResponseTask::Reserve() {
+// Computes the sizes of the nested messages and of the whole response.
+Status ResponseTask::ComputeSizes() {
   std::size_t total = out_.size();
   std::vector<Item*> open;
   for (Item& item : items_) {
@@ -125,7 +128,6 @@ Status ResponseTask::Reserve() {
   size_ = total;
   const auto exact = [](const Item& item) { return item.range == nullptr || item.range->exact(); };
   in_parts_ = allows_parts_ && total >= kInPartsBytesMin && std::ranges::all_of(items_, exact);
-  out_.reserve(in_parts_ ? 2 * kPartBytes : total + spare_bytes_);
   return {};
 }
 

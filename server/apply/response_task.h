@@ -52,6 +52,9 @@ class ResponseTask {
 
   // REQUIRES: called once, before the first Step.
   void SetHeader(std::string_view header);
+  // The first part of Step, which allocates nothing for the response. Returns true when size() and
+  // in_parts() are known.
+  Result<bool> Measure(mvcc::ReadBudget& budget);
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
   // REQUIRES: the last Step returned true, the response is not lazy, and no part was taken.
@@ -68,6 +71,8 @@ class ResponseTask {
   // Takes what was written since the last call. REQUIRES: part_ready(), or the last Step returned
   // true.
   std::unique_ptr<ByteSource> TakePart();
+  bool in_parts() const { return in_parts_; }
+  std::size_t taken_bytes() const { return taken_bytes_; }
   bool part_taken() const { return taken_bytes_ > 0; }
   std::size_t size() const { return size_; }  // as measured
 
@@ -85,8 +90,7 @@ class ResponseTask {
     std::size_t end;
   };
 
-  Result<bool> Measure(mvcc::ReadBudget& budget);
-  Status Reserve();
+  Status ComputeSizes();
   std::size_t written_bytes() const;
   Result<bool> Write(Item& item, mvcc::ReadBudget& budget);
 
@@ -94,6 +98,7 @@ class ResponseTask {
   std::vector<Item> items_;
   std::string tail_;  // the fields after the last item
   bool measured_ = false;
+  bool allocated_ = false;
   std::size_t range_bytes_ = 0;  // of the ranges that have been measured
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;         // the item that is being measured or written

@@ -9,7 +9,7 @@
 #include "server/boot/etcd_import.h"
 #include "server/boot/force_new_cluster.h"
 #include "server/boot/logged_members.h"
-#include "server/boot/storage_budget.h"
+#include "server/boot/member_budget.h"
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
 #include "server/snapshot/database_checksums.h"
@@ -173,8 +173,9 @@ class Booting {
   }
 
   Result<Step> OpenStore() {
-    const StorageBudget budget = ReadStorageBudget(options_);
-    const storage::Options store{.block_cache_bytes = budget.block_cache_bytes,
+    const MemberBudget budget = ReadMemberBudget(options_);
+    const storage::Options store{.write_buffer_bytes = budget.write_buffer_bytes,
+                                 .block_cache_bytes = budget.block_cache_bytes,
                                  .open_files_max = budget.open_files_max};
     log::Info("opening the database", {{"block-cache-bytes", budget.block_cache_bytes},
                                        {"record-cache-bytes", budget.record_cache_bytes}});

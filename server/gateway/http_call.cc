@@ -59,6 +59,11 @@ void HttpCall::FailNow(const Error& error) {
   SendError(error);
 }
 
+void HttpCall::Abort() {
+  ClientGone();
+  exchange().Abort();
+}
+
 void HttpCall::ClientGone() {
   cancelled_.store(true, std::memory_order_release);
   const auto cancelled = std::exchange(on_cancel_, nullptr);

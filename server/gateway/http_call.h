@@ -70,6 +70,8 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
 
   // Answers in place of the handler, which is told that the call is cancelled.
   void FailNow(const Error& error);
+  // The same without a response, for a client that does not read.
+  void Abort();
   // Sends the error and ends the call. REQUIRES: open().
   virtual void SendError(const Error& error) = 0;
   // Must be called when the call ends. 0: with success. Later calls do nothing.
@@ -106,6 +108,9 @@ class CallHandle : public Interface {
   net::EventLoop& loop() const override { return call_->loop(); }
   bool cancelled() const override { return call_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override { call_->OnCancel(std::move(cancelled)); }
+  void Hold(const budget::ReservationPtr& memory) override { call_->Hold(memory); }
+  // The message, and JSON with base64 in a buffer that has grown.
+  std::size_t memory_factor() const override { return 3; }
 
  protected:
   const std::shared_ptr<Call> call_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "foundation/net/event_loop.h"
+#include "server/rpc/held_memory.h"
 
 namespace quorate::server::gateway {
 namespace {
@@ -16,10 +17,17 @@ constexpr auto kReadTimeout = std::chrono::minutes(1);
 class LargeAnswer : public std::enable_shared_from_this<LargeAnswer> {
  public:
   LargeAnswer(std::shared_ptr<http::HttpExchange> exchange, std::string body)
-      : exchange_(std::move(exchange)), body_(std::move(body)), timer_(exchange_->loop()) {}
+      : exchange_(std::move(exchange)),
+        body_(std::move(body)),
+        timer_(exchange_->loop()),
+        held_(
+            exchange_->loop(), rpc::kStallTimeout,
+            [this] { return sent_ - exchange_->buffered_bytes(); },
+            [exchange = exchange_] { exchange->Abort(); }) {}
 
   // The exchange keeps this object until the response is sent or the client disconnects.
-  void Begin(int status, http::Headers headers) {
+  void Begin(int status, http::Headers headers, const budget::ReservationPtr& memory) {
+    if (memory != nullptr) held_.Add(memory, body_.size());
     headers.Set("Content-Length", std::to_string(body_.size()));
     exchange_->StartResponse(status, std::move(headers));
     exchange_->OnDrained([self = shared_from_this()] { self->Continue(); });
@@ -38,6 +46,7 @@ class LargeAnswer : public std::enable_shared_from_this<LargeAnswer> {
       return timer_.Set(kReadTimeout, [exchange = exchange_] { exchange->Abort(); });
     }
     timer_.Cancel();
+    held_.ReleaseTo(sent_);
     exchange_->Finish();
   }
 
@@ -45,13 +54,15 @@ class LargeAnswer : public std::enable_shared_from_this<LargeAnswer> {
   const std::string body_;
   std::size_t sent_ = 0;
   net::Timer timer_;
+  rpc::HeldMemory held_;
 };
 
 }  // namespace
 
-void SendLargeResponse(std::shared_ptr<http::HttpExchange> exchange, http::HttpResponse response) {
+void SendLargeResponse(std::shared_ptr<http::HttpExchange> exchange, http::HttpResponse response,
+                       const budget::ReservationPtr& memory) {
   std::make_shared<LargeAnswer>(std::move(exchange), std::move(response.body))
-      ->Begin(response.status, std::move(response.headers));
+      ->Begin(response.status, std::move(response.headers), memory);
 }
 
 }  // namespace quorate::server::gateway

@@ -11,9 +11,12 @@
 
 #include "foundation/http/http.h"
 #include "foundation/http/http_server.h"
+#include "server/budget/pool.h"
 
 namespace quorate::server::gateway {
 
-void SendLargeResponse(std::shared_ptr<http::HttpExchange> exchange, http::HttpResponse response);
+// `memory` is held until the end, and may be null.
+void SendLargeResponse(std::shared_ptr<http::HttpExchange> exchange, http::HttpResponse response,
+                       const budget::ReservationPtr& memory);
 
 }  // namespace quorate::server::gateway

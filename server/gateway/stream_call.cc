@@ -1,11 +1,13 @@
 #include "server/gateway/stream_call.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
 #include "server/gateway/error_response.h"
 #include "server/gateway/json_values.h"
 #include "server/gateway/transcoder.h"
+#include "server/rpc/held_memory.h"
 
 namespace quorate::server::gateway {
 namespace {
@@ -29,6 +31,7 @@ class HttpStream final : public HttpCall {
 
   // Any thread.
   void Send(std::shared_ptr<const std::string> message);
+  void Hold(const budget::ReservationPtr& memory);
   void Finish(Status status);
   std::size_t buffered_bytes() const { return waiting_ + unsent_; }
   void Pause();
@@ -39,6 +42,9 @@ class HttpStream final : public HttpCall {
     return std::static_pointer_cast<HttpStream>(shared_from_this());
   }
 
+  std::uint64_t sent_bytes() const {
+    return written_ - std::min(written_, exchange().buffered_bytes());
+  }
   void Deliver();
   Result<std::optional<std::string>> NextMessage();
   void Write(std::string_view message);
@@ -56,6 +62,8 @@ class HttpStream final : public HttpCall {
   bool started_ = false;                 // the answer
   std::atomic<std::size_t> waiting_{0};  // bytes of messages that Write has not seen yet
   std::atomic<std::size_t> unsent_{0};   // bytes that the socket has not taken
+  std::size_t written_ = 0;              // to the exchange
+  std::optional<rpc::HeldMemory> held_;
 };
 
 class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
@@ -90,6 +98,7 @@ void HttpStream::Open(const rpc::StreamHandler& handler) {
   Begin();
   exchange().OnDrained([self = Self()] {
     self->unsent_ = self->exchange().buffered_bytes();
+    if (self->held_) self->held_->ReleaseTo(self->sent_bytes());
     if (self->on_drained) self->on_drained();
   });
   handler(std::make_shared<StreamHandle>(Self()));
@@ -169,6 +178,17 @@ void HttpStream::Send(std::shared_ptr<const std::string> message) {
   loop().Post([self = Self(), message = std::move(message)] { self->Write(*message); });
 }
 
+void HttpStream::Hold(const budget::ReservationPtr& memory) {
+  loop().Post([self = Self(), this, memory] {
+    if (!open() || exchange().buffered_bytes() == 0) return;
+    if (!held_) {
+      held_.emplace(
+          loop(), rpc::kStallTimeout, [this] { return sent_bytes(); }, [this] { Self()->Abort(); });
+    }
+    held_->Add(memory, written_);
+  });
+}
+
 void HttpStream::Finish(Status status) {
   if (!ClaimAnswer()) return;
   loop().Post([self = Self(), status = std::move(status)] {
@@ -185,7 +205,10 @@ void HttpStream::Write(std::string_view message) {
   if (!open()) return;
   counters().sent.fetch_add(1, std::memory_order_relaxed);
   StartAnswer(200);
-  exchange().Send("{\"result\":" + JsonFromMessage(message, *route().type->output_type()) + "}\n");
+  std::string line =
+      "{\"result\":" + JsonFromMessage(message, *route().type->output_type()) + "}\n";
+  written_ += line.size();
+  exchange().Send(std::move(line));
   unsent_ = exchange().buffered_bytes();
 }
 
@@ -208,6 +231,7 @@ void HttpStream::DropCallbacks() {
   on_message = nullptr;
   on_half_close = nullptr;
   on_drained = nullptr;
+  held_.reset();
 }
 
 }  // namespace

@@ -19,6 +19,7 @@ class HttpUnary final : public HttpCall {
   }
 
   std::string& request() { return request_; }
+  void Hold(const budget::ReservationPtr& memory) { memory_ = memory; }  // before the answer
 
   // Any thread. The JSON is rendered on the connection's loop, since the raft+apply loop has other
   // work.
@@ -43,13 +44,14 @@ class HttpUnary final : public HttpCall {
 
  private:
   void Send(std::string_view message) {
+    const budget::ReservationPtr memory = std::move(memory_);
     counters().sent.fetch_add(1, std::memory_order_relaxed);
     http::HttpResponse response =
         http::HttpResponse::Json(200, JsonFromMessage(message, *route().type->output_type()));
     response.headers.Set("Grpc-Metadata-Content-Type", "application/grpc");
     Ended(0);
     if (response.body.size() < kLargeBytes) return exchange().Respond(std::move(response));
-    SendLargeResponse(shared_exchange(), std::move(response));
+    SendLargeResponse(shared_exchange(), std::move(response), memory);
   }
 
   void SendError(const Error& error) override {
@@ -58,6 +60,7 @@ class HttpUnary final : public HttpCall {
   }
 
   std::string request_;
+  budget::ReservationPtr memory_;
 };
 
 class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {

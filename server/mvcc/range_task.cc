@@ -42,11 +42,9 @@ RangeTask::RangeTask(Store& store, const RangeQuery& query, const ReadView& view
 }
 
 Result<bool> RangeTask::Step(ReadBudget& budget) {
-  if (phase_ < Phase::kMeasured) {
-    if (!TRY(Measure(budget))) return false;
-    TRY(CheckSize(bytes_));
-    answer_.body.reserve(bytes_to_reserve());
-  }
+  if (!TRY(Measure(budget))) return false;
+  TRY(CheckSize(bytes_));
+  answer_.body.reserve(bytes_to_reserve());
   const bool done = TRY(Write(budget, &answer_.body));
   TRY(CheckSize(answer_.body.size()));
   return done;

@@ -35,6 +35,7 @@ raft::Options MakeCoreOptions(const Options& options, MemberId self, io::Random*
   core.pre_vote = options.pre_vote;
   core.check_quorum = true;
   core.uncommitted_bytes_max = options.uncommitted_bytes_max;
+  core.inflight.bytes_max = options.log_bytes_max;  // a follower whose disk stalls holds them all
   core.random = [random] { return random->Next(); };
   core.read_change = [](std::string_view bytes) -> std::optional<raft::ConfChange> {
     Result<raft::ConfChange> change = wire::DecodeConfChange(bytes);

@@ -22,6 +22,7 @@ class Answer {
  public:
   SendQueue queue;
   AnswerBudget::Share share;  // as long as the answer waits to be read
+  bool reserved = false;      // the handler has reserved its memory, so it needs no share
   // The client used an encoding that is not known here, so the error lists the supported ones.
   bool names_encodings = false;
 

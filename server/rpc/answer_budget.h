@@ -1,5 +1,6 @@
 // AnswerBudget: a limit for the large answers that wait to be read by clients, on all connections.
 //
+// It is for answers whose handler has reserved no memory (Call::Hold), such as those to writes.
 // A single answer always fits. An answer that does not fit is refused, and from then on the server
 // closes connections whose clients leave their answers unread.
 //

@@ -24,6 +24,7 @@
 #include "foundation/base/check.h"
 #include "foundation/base/result.h"
 #include "foundation/net/connection.h"
+#include "server/budget/pool.h"
 
 namespace quorate::server::rpc {
 
@@ -53,6 +54,13 @@ class Call {
   // `cancelled` is called at most once, on loop(), if that happens before the answer. Must be set
   // on loop(), inside the handler.
   virtual void OnCancel(std::function<void()> cancelled) = 0;
+
+  // Keeps the reservation until the client has read what it is for: the messages that a stream has
+  // sent so far, or the reply that a unary call is about to send. See held_memory.h. Any thread.
+  virtual void Hold(const budget::ReservationPtr& /*memory*/) {}
+  // The memory that the transport takes for a message, as a multiple of its size. Above 1, it makes
+  // copies even of shared bytes.
+  virtual std::size_t memory_factor() const { return 1; }
 
   // Tells a call that is being measured which user it belongs to.
   virtual void NoteUser(std::string_view /*user*/) const {}
@@ -97,6 +105,8 @@ class Stream : public Call {
   virtual void Send(std::string message) = 0;
   // Sends the same bytes to many streams without copying them for each.
   virtual void Send(std::shared_ptr<const std::string> message) = 0;
+  // The same for a message that the transport reads on loop(), as the client takes it.
+  virtual void SendFrom(const std::shared_ptr<ByteSource>& message) { Send(message->ReadAll()); }
   virtual void Finish(Status status) = 0;
 
   // The bytes that Send was given and the socket has not taken yet. A sender should stop at a limit

@@ -21,7 +21,6 @@ constexpr std::size_t kFrameHeaderBytes = 9;
 constexpr std::size_t kFramePayloadMax = (std::size_t{16} << 10U) - kFrameHeaderBytes;
 constexpr std::size_t kFramesWaitingMax = 100000;  // answers and refusals that are not written yet
 constexpr std::int32_t kConnectionWindow = 16 << 20;
-constexpr std::uint32_t kStreamWindow = 1 << 20;
 constexpr std::uint32_t kHeaderListMax = 64 << 10;
 constexpr std::array<std::uint8_t, 8> kDrainPing = {'q', 'd', 'r', 'a', 'i', 'n', 0, 0};
 
@@ -152,7 +151,7 @@ H2Connection::~H2Connection() {
 
 void H2Connection::Begin(std::string_view already_read) {
   std::array<nghttp2_settings_entry, 3> settings{{
-      {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kStreamWindow},
+      {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kStreamWindowBytes},
       {NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, kHeaderListMax},
       {NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, options_.concurrent_streams_max},
   }};
@@ -391,6 +390,13 @@ void H2Connection::ResetStream(H2Stream& stream, std::uint32_t code) {
 void H2Connection::Consume(H2Stream& stream, std::size_t stream_bytes) {
   if (stream_bytes == 0) return;
   nghttp2_session_consume_stream(session_, stream.id(), stream_bytes);
+  MarkDirty();
+}
+
+void H2Connection::OpenWindow(H2Stream& stream, std::size_t bytes) {
+  const auto window =
+      static_cast<std::int32_t>(std::clamp<std::size_t>(bytes, kStreamWindowBytes, INT32_MAX));
+  nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, stream.id(), window);
   MarkDirty();
 }
 

@@ -67,6 +67,7 @@ class H2Connection final : public net::ConnectionHandler,
   void ResumeSending(H2Stream& stream);
   void ResetStream(H2Stream& stream, std::uint32_t code);
   void Consume(H2Stream& stream, std::size_t stream_bytes);
+  void OpenWindow(H2Stream& stream, std::size_t bytes);
   // These count bytes in all streams. `added` wraps round when it counts down.
   void CountOutput(std::size_t added);
   void CountInput(std::size_t added);

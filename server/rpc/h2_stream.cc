@@ -90,7 +90,8 @@ std::size_t H2Stream::Data(std::string_view bytes) {
   }
   messages_.Add(bytes);
   DeliverMessages();
-  return messages_.TakeFreed();
+  ReserveRequest();
+  return request_memory_ == RequestMemory::kNone ? messages_.TakeFreed() : 0;
 }
 
 void H2Stream::DeliverMessages() {
@@ -102,7 +103,10 @@ void H2Stream::DeliverMessages() {
     }
     return !answer_.finished();
   });
-  if (connection_ != nullptr) connection_->CountInput(messages_.TakeGrowth());
+  // A request that has memory of its own does not count towards the limit of the connection.
+  const bool is_reserved =
+      request_memory_ == RequestMemory::kGranted && held_ != nullptr && !request_.has_value();
+  if (connection_ != nullptr && !is_reserved) connection_->CountInput(messages_.TakeGrowth());
 }
 
 void H2Stream::Deliver(std::string message) {
@@ -148,16 +152,18 @@ void H2Stream::HalfClosed() {
 }
 
 void H2Stream::Closed() {
+  if (connection_ == nullptr) return;  // it was evicted
   deadline_.Drop(*context_);
   messages_.Clear();
   connection_->CountInput(messages_.TakeGrowth());
   count_.End(static_cast<int>(Code::kCancelled));
   connection_->CountOutput(0 - answer_.queue.bytes());
   connection_ = nullptr;
-  answer_.queue.Clear();
-  answer_.share = {};
   // True even after an answer: nothing more can be sent.
   state_.Cancel();
+  answer_.queue.Clear();
+  answer_.share = {};
+  held_.reset();
   const bool unanswered = !state_.answered() || (kind_ == Kind::kHttp && !answer_.finished());
   if (kind_ != Kind::kPending && unanswered) NotifyCancel();
   ClearCallbacks();
@@ -211,6 +217,18 @@ void H2Stream::DoShared(std::shared_ptr<const std::string> shared) {
   action.kind = Action::Kind::kMessage;
   action.shared = std::move(shared);
   Submit(std::move(action));
+}
+
+void H2Stream::DoSource(std::shared_ptr<ByteSource> message) {
+  if (cancelled()) return;
+  state_.AddBuffered(message->size() + kPrefixBytes);
+  DoRun([this, message = std::move(message)] {
+    if (connection_ == nullptr || answer_.finished() || connection_->FailedForOutput()) return;
+    CountMessage(message->size());
+    connection_->CountOutput(answer_.queue.PushPrefix(message->size()));
+    connection_->CountOutput(answer_.queue.Push(message));
+    StartAnswer();
+  });
 }
 
 // On another thread, the action is queued for the loop. On the loop, it is applied at once, after
@@ -282,11 +300,15 @@ void H2Stream::ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<
   const bool last = offset + part->size() == total;
   connection_->CountOutput(answer_.queue.Push(std::move(part)));
   if (last) return Finish(0, "");
+  // The handler waits for this client, and meanwhile holds up compactions.
+  if (held_ != nullptr) held_->LimitStall(connection_->options().output_patience);
   StartAnswer();
 }
 
 bool H2Stream::AdmitReply(std::size_t bytes) {
-  const Status may = connection_->output().MayAnswer(bytes, answer_.share);
+  const UnreadOutput& output = connection_->output();
+  const Status may =
+      answer_.reserved ? output.CheckSize(bytes) : output.MayAnswer(bytes, answer_.share);
   if (!may.ok()) Finish(static_cast<int>(may.error().code), may.error().message);
   return may.ok();
 }
@@ -322,6 +344,8 @@ void H2Stream::StartAnswer() {
 
 void H2Stream::WriteOut(net::Connection& out, std::string_view frame_header, std::size_t bytes) {
   answer_.queue.WriteTo(out, bytes, frame_header);
+  sent_bytes_ += bytes;
+  if (held_ != nullptr) held_->ReleaseTo(sent_bytes_);
   state_.RemoveBuffered(bytes);
   connection_->CountOutput(0 - bytes);
   if (on.drained && answer_.queue.TakeDrained()) connection_->NotifyWhenSent(shared_from_this());

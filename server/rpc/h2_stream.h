@@ -8,10 +8,12 @@
 //   RequestHeaders                  what the client asks for
 //   RequestMessages or RequestBody  what it sends, and how fast the handler takes it
 //   Answer, with its SendQueue      what the client gets
+//   HeldMemory                      what the request and the answer have reserved
 //   CallState                       whose answer counts, when several threads have one
 //   CallDeadline, CallCount         how long the call may take, and how it ended
 //
-// Invariants: connection_ is null as soon as nghttp2 has closed the stream; from then on nothing is
+// Invariants: connection_ is null as soon as the stream is closed or evicted; from then on nothing
+// is
 //   sent, and no callback but OnCancel is called.
 // Ownership: the connection holds the stream while it is open; a handle holds it as long as the
 //   handle exists.
@@ -33,6 +35,7 @@
 #include "server/rpc/call_count.h"
 #include "server/rpc/call_deadline.h"
 #include "server/rpc/call_state.h"
+#include "server/rpc/held_memory.h"
 #include "server/rpc/loop_context.h"
 #include "server/rpc/request_body.h"
 #include "server/rpc/request_headers.h"
@@ -65,10 +68,12 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void FailNow(Code code, std::string_view text);
   // Sends the part of a unary call's reply that begins at `offset`. The last part ends the call.
   void ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part);
+  void Hold(budget::ReservationPtr memory);  // see Call::Hold
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);
   void DoShared(std::shared_ptr<const std::string> shared);
+  void DoSource(std::shared_ptr<ByteSource> message);
   void Submit(Action action);
   void DoRun(net::Task run);
   void Apply(Action action);
@@ -134,6 +139,13 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void NotifyCancel();
   void ClearCallbacks();
 
+  // h2_memory.cc
+  enum class RequestMemory : std::uint8_t { kNone, kWaiting, kGranted };
+  void ReserveRequest();
+  void ReceiveRequest(budget::ReservationPtr memory);
+  HeldMemory& held();
+  void Evict();
+
   H2Connection* connection_;
   const std::shared_ptr<net::Connection> transport_;
   const std::shared_ptr<LoopContext> context_;
@@ -152,6 +164,9 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   CallCount count_;
   CallDeadline deadline_;
   Answer answer_;
+  std::uint64_t sent_bytes_ = 0;
+  RequestMemory request_memory_ = RequestMemory::kNone;
+  std::unique_ptr<HeldMemory> held_;  // null for most calls
 };
 
 }  // namespace quorate::server::rpc

@@ -38,6 +38,9 @@ class CallHandle : public Interface {
       stream_->on.cancel = std::move(cancelled);
     }
   }
+  void Hold(const budget::ReservationPtr& memory) override {
+    stream_->DoRun([stream = stream_, memory] { stream->Hold(memory); });
+  }
 
  protected:
   const std::shared_ptr<H2Stream> stream_;
@@ -90,6 +93,7 @@ class StreamHandle final : public CallHandle<Stream> {
   void Send(std::shared_ptr<const std::string> message) override {
     stream_->DoShared(std::move(message));
   }
+  void SendFrom(const std::shared_ptr<ByteSource>& message) override { stream_->DoSource(message); }
   void Finish(Status status) override {
     if (!stream_->ClaimAnswer()) return;
     if (status.ok()) {

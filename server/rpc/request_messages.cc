@@ -5,12 +5,6 @@
 #include "server/rpc/gzip.h"
 
 namespace quorate::server::rpc {
-namespace {
-
-// How much memory is reserved for a message before its bytes have come.
-constexpr std::size_t kReserveMax = std::size_t{256} << 10;
-
-}  // namespace
 
 bool RequestMessages::SetEncoding(std::string_view encoding) {
   gzip_ = encoding == "gzip";
@@ -19,7 +13,7 @@ bool RequestMessages::SetEncoding(std::string_view encoding) {
 
 void RequestMessages::Add(std::string_view bytes) {
   if (held_.empty() && bytes.size() >= kPrefixBytes) {
-    held_.reserve(std::min<std::size_t>(LengthAt(bytes) + kPrefixBytes, kReserveMax));
+    held_.reserve(std::min<std::size_t>(LengthAt(bytes) + kPrefixBytes, kStreamWindowBytes));
   }
   held_.append(bytes);
   unfreed_ += bytes.size();
@@ -55,6 +49,7 @@ Error RequestMessages::Refuse(Error error) {
 
 void RequestMessages::Clear() {
   held_.clear();
+  held_.shrink_to_fit();
   taken_ = 0;
 }
 

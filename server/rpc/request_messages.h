@@ -21,6 +21,9 @@
 
 namespace quorate::server::rpc {
 
+// What a client may send on a new stream without asking: the default of HTTP/2.
+inline constexpr std::size_t kStreamWindowBytes = 65535;
+
 class RequestMessages {
  public:
   // A message may have `bytes_max` bytes, before and after it is unpacked.
@@ -51,6 +54,7 @@ class RequestMessages {
     }
     delivering_ = false;
     held_.erase(0, std::exchange(taken_, 0));
+    if (held_.empty() && held_.capacity() > kStreamWindowBytes) held_.shrink_to_fit();
   }
 
   void Pause() { paused_ = true; }
@@ -62,6 +66,12 @@ class RequestMessages {
   std::size_t TakeFreed() { return paused_ ? 0 : std::exchange(unfreed_, 0); }
   // How many more bytes are held than at the last call; wraps around when there are fewer.
   std::size_t TakeGrowth() { return held_.size() - std::exchange(counted_, held_.size()); }
+  // The size of the message that has begun to arrive, with its prefix; 0 if that is not known.
+  std::size_t announced_bytes() const {
+    return held_.size() < kPrefixBytes ? 0 : LengthAt(held_) + kPrefixBytes;
+  }
+  void ReserveAnnounced() { held_.reserve(announced_bytes()); }
+  std::size_t size() const { return held_.size(); }
   bool empty() const { return held_.empty(); }
   void Clear();
 

@@ -20,6 +20,7 @@
 #include "foundation/base/result.h"
 #include "foundation/http/http_server.h"
 #include "foundation/net/connection.h"
+#include "server/rpc/held_memory.h"
 #include "server/rpc/router.h"
 
 namespace quorate::server::rpc {
@@ -51,6 +52,9 @@ struct ServerOptions {
   std::size_t answers_bytes_max = std::size_t{4} << 30;
   // Limit for incomplete request messages on one connection; above it the connection is closed.
   std::size_t input_bytes_max = 64 << 20;
+  // Large requests reserve their memory here before they are received. Null: none waits.
+  std::shared_ptr<budget::Pool> request_pool;
+  std::chrono::milliseconds stall_timeout = kStallTimeout;  // see HeldMemory
   // Limits for cancelled calls (reset_limit.h): a bucket of this size, and its refill per second.
   std::uint64_t resets_burst = 10000;
   std::uint64_t resets_per_second = 1000;
@@ -70,6 +74,7 @@ struct ServerCounters {
       0};  // gRPC messages, as etcd_network_client_grpc_received_bytes_total
   std::atomic<std::uint64_t> sent_bytes{0};
   std::atomic<std::uint64_t> calls{0};
+  std::atomic<std::uint64_t> stalled_calls{0};  // that were reset
   std::atomic<std::int64_t> streams_open{0};
 };
 

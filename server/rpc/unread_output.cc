@@ -31,12 +31,17 @@ UnreadOutput::Client UnreadOutput::Check() {
   return Client::kReads;
 }
 
-Status UnreadOutput::MayAnswer(std::size_t bytes, AnswerBudget::Share& share) const {
+Status UnreadOutput::CheckSize(std::size_t bytes) const {
   if (bytes > answer_bytes_max_) {
     return Error{Code::kResourceExhausted, "grpc: trying to send message larger than max (" +
                                                std::to_string(bytes) + " vs. " +
                                                std::to_string(answer_bytes_max_) + ")"};
   }
+  return {};
+}
+
+Status UnreadOutput::MayAnswer(std::size_t bytes, AnswerBudget::Share& share) const {
+  TRY(CheckSize(bytes));
   if (bytes_ > bytes_max_ && bytes_ + bytes > answer_bytes_max_) {
     return Error{Code::kResourceExhausted, "too many unread answers on this connection"};
   }

@@ -46,6 +46,7 @@ class UnreadOutput {
   // Whether an answer of this size may be queued. If it needs a part of the budget, `share` gets
   // that part.
   Status MayAnswer(std::size_t bytes, AnswerBudget::Share& share) const;
+  Status CheckSize(std::size_t bytes) const;
   // Whether not even one message may be added to a stream.
   bool full() const { return bytes_ > answer_bytes_max_; }
 

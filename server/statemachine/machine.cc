@@ -83,7 +83,7 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
                               .leases = &lessor_,
                               .cache_bytes = options_.record_cache_bytes},
                              std::move(restored));
-  hub_ = std::make_unique<watch::Hub>(*store_);
+  hub_ = std::make_unique<watch::Hub>(*store_, options_.watch_round);
   store_->SetListener(hub_.get());
   applier_ =
       TRY(apply::Applier::Open({.backend = backend_.get(),

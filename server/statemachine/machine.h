@@ -37,6 +37,7 @@ struct MachineOptions {
   std::int64_t quota_bytes = 0;  // --quota-backend-bytes
   std::size_t write_response_bytes_max = apply::kWriteResponseBytesDefault;
   std::size_t record_cache_bytes = mvcc::RecordCache::kBytesDefault;
+  watch::RoundLimits watch_round{};
   std::int64_t lease_ttl_min = 2;               // seconds
   std::chrono::nanoseconds lease_extension{};   // what a new leader adds: the election timeout
   bool leases_run_out = true;                   // false with --quorate-read-only

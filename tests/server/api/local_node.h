@@ -102,6 +102,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   node::RaftStatus status() const override {
     node::RaftStatus status;
     status.applied = LogIndex{index_};
+    status.installing_snapshot = installing;
     return status;
   }
   MemberId leader() const override { return leads; }
@@ -111,6 +112,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
 
   MemberId leads{1};
   bool learner = false;
+  bool installing = false;
   bool refuses = false;               // every proposal times out
   std::vector<std::string> log;       // what was proposed
   std::function<void()> before_read;  // runs once, before the next read

@@ -54,12 +54,13 @@ TEST_F(ReadQueueTest, ATurnRunsOneSliceHoweverManyReadsWaitAndTheReadsTakeTurns)
   std::vector<std::size_t> spent(50);
   std::size_t total = 0;
   for (std::size_t& mine : spent) {
-    ReadQueue::Run(member_.context, [&mine, &total](const State&, mvcc::ReadBudget& budget) {
-      mine += budget.left();
-      total += budget.left();
-      budget.Spend(budget.left());
-      return mine > 3 * kSlice;
-    });
+    ReadQueue::Run(member_.context, budget::kServerFlow,
+                   [&mine, &total](const State&, mvcc::ReadBudget& budget) {
+                     mine += budget.left();
+                     total += budget.left();
+                     budget.Spend(budget.left());
+                     return mine > 3 * kSlice;
+                   });
   }
   EXPECT_EQ(std::exchange(total, 0), 50 * kFirstSlice);
   while (member_.node.RunOne()) {
@@ -69,11 +70,26 @@ TEST_F(ReadQueueTest, ATurnRunsOneSliceHoweverManyReadsWaitAndTheReadsTakeTurns)
   EXPECT_EQ(std::ranges::min(spent), kFirstSlice + 3 * kSlice);
 }
 
+TEST_F(ReadQueueTest, AFlowWithManyReadsGetsNoMoreOfTheLoopThanAFlowWithOne) {
+  std::vector<int> steps(2);
+  for (int i = 0; i < 50; ++i) {
+    const budget::Flow flow = i == 0 ? 0 : 1;
+    ReadQueue::Run(member_.context, flow, [&steps, flow](const State&, mvcc::ReadBudget& budget) {
+      budget.Spend(budget.left());
+      ++steps[flow];
+      return false;
+    });
+  }
+  steps = {0, 0};
+  for (int turn = 0; turn < 10; ++turn) member_.node.RunOne();
+  EXPECT_EQ(steps, (std::vector{40, 40}));
+}
+
 TEST_F(ReadQueueTest, ATurnEndsAfterOneStepWhenTheDiskIsSlow) {
   sim::Clock clock;
   member_.context.clock = &clock;
   int steps = 0;
-  ReadQueue::Run(member_.context, [&](const State&, mvcc::ReadBudget& budget) {
+  ReadQueue::Run(member_.context, budget::kServerFlow, [&](const State&, mvcc::ReadBudget& budget) {
     clock.Advance(std::chrono::milliseconds(1));
     budget.Spend(budget.left());
     return ++steps == 10;

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "server/rpc/call.h"
 #include "server/rpc/router.h"
@@ -45,8 +46,12 @@ class TestCall final : public rpc::UnaryCall {
   }
   bool accepts_parts() const override { return parts.has_value(); }
   void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    if (stalled) unread.push_back(part);
     parts->append(part->ReadAll());
     if (parts->size() == total) Reply(*parts);
+  }
+  void Hold(const budget::ReservationPtr& memory) override {
+    if (stalled) held = memory;
   }
   void Fail(Error error) override {
     refusal = std::move(error);
@@ -62,6 +67,10 @@ class TestCall final : public rpc::UnaryCall {
   net::EventLoop* event_loop = nullptr;  // most handlers need none
   std::optional<std::string> reply;
   std::optional<std::string> parts;  // set it to accept a reply in parts
+  // A stalled client keeps the parts and their memory, until the test drops them.
+  bool stalled = false;
+  std::vector<std::shared_ptr<ByteSource>> unread;
+  budget::ReservationPtr held;
   std::optional<Error> refusal;
   std::function<void()> on_cancel;
 

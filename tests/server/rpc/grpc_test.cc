@@ -248,10 +248,10 @@ TEST(GrpcTest, HoldsTheClientBackWhileMessagesArePaused) {
     for (int i = 0; i < 200 && stream->Write(std::string(100000, 'x')); ++i) ++written;
     stream->HalfClose();
   });
-  ASSERT_TRUE(WaitFor([&] { return written > 5; }));
+  ASSERT_TRUE(WaitFor([&] { return received > 0; }));
   EXPECT_EQ(writer.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);
   EXPECT_EQ(received, 1);
-  EXPECT_LT(written, 100);
+  EXPECT_LT(written, 5);
   const auto server_side = opened.get_future().get();
   server_side->ResumeMessages();
   writer.get();

@@ -193,8 +193,9 @@ std::optional<Exit> PodServers::Impl::Begin(Process& process) {
     return Exit{static_cast<int>(ExitCode::kStartFailed),
                 "the data directory is in use by another process"};
   }
-  Settings settings{.node = server::app::NodeOptions(process.options),
-                    .machine = server::app::MakeMachineOptions(process.options, {})};
+  const auto budget = server::boot::MakeMemberBudget(process.options.cache_bytes, std::nullopt, 0);
+  Settings settings{.node = server::app::NodeOptions(process.options, budget),
+                    .machine = server::app::MakeMachineOptions(process.options, budget, {})};
   if (cuts_log) {
     settings.node.snapshot_count /= kWritesCountAs;
     settings.node.catch_up_entries /= kWritesCountAs;

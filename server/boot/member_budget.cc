@@ -1,4 +1,4 @@
-#include "server/boot/storage_budget.h"
+#include "server/boot/member_budget.h"
 
 #include <algorithm>
 
@@ -14,6 +14,8 @@ constexpr std::uint64_t kCacheBytesMin = 4 * kMebibyte;
 constexpr std::uint64_t kCacheBytesMax = kMebibyte << 20U;
 // The record cache allocates its hash table at the start, and is freed in one turn of the loop.
 constexpr std::uint64_t kRecordCacheBytesMax = 2048 * kMebibyte;
+constexpr std::uint64_t kWriteBufferBytesMax = 16 * kMebibyte;
+constexpr std::uint64_t kLogBytesMax = 256 * kMebibyte;
 constexpr std::uint64_t kOpenFilesForAllMin = 16384;
 // For the WAL, event loops and outgoing connections, as in etcd.
 constexpr std::uint64_t kReservedFiles = 150;
@@ -38,22 +40,26 @@ std::uint64_t ConnectionFiles(std::uint64_t open_files_max) {
   return SharedFiles(open_files_max) - DatabaseFiles(open_files_max);
 }
 
-StorageBudget MakeStorageBudget(std::uint64_t cache_bytes,
-                                std::optional<std::uint64_t> memory_limit_bytes,
-                                std::uint64_t open_files_max) {
+MemberBudget MakeMemberBudget(std::uint64_t cache_bytes,
+                              std::optional<std::uint64_t> memory_limit_bytes,
+                              std::uint64_t open_files_max) {
   if (cache_bytes == 0) {
     cache_bytes = memory_limit_bytes ? *memory_limit_bytes / 8 : kCacheBytesWithoutLimit;
   }
   cache_bytes = std::clamp(cache_bytes, kCacheBytesMin, kCacheBytesMax);
   const std::uint64_t records = std::min(cache_bytes / 4 * 3, kRecordCacheBytesMax);
+  const std::uint64_t planned = budget::PlannedBytes(memory_limit_bytes);
   return {.block_cache_bytes = cache_bytes - records,
           .record_cache_bytes = records,
-          .open_files_max = OpenFilesPerDatabase(open_files_max)};
+          .open_files_max = OpenFilesPerDatabase(open_files_max),
+          .write_buffer_bytes = std::min(planned / 64, kWriteBufferBytesMax),
+          .log_bytes = std::min(planned / 12, kLogBytesMax),
+          .clients = budget::ClientMemory(memory_limit_bytes)};
 }
 
-StorageBudget ReadStorageBudget(const config::Options& options) {
-  return MakeStorageBudget(options.cache_bytes, process::ReadMemoryLimit(),
-                           process::ReadProcessFacts().open_files_max);
+MemberBudget ReadMemberBudget(const config::Options& options) {
+  return MakeMemberBudget(options.cache_bytes, process::ReadMemoryLimit(),
+                          process::ReadProcessFacts().open_files_max);
 }
 
 }  // namespace quorate::server::boot

@@ -1,5 +1,5 @@
 // How the limits of the process are read, and what the database gets of them.
-#include "server/boot/storage_budget.h"
+#include "server/boot/member_budget.h"
 
 #include <gtest/gtest.h>
 
@@ -13,32 +13,43 @@ namespace {
 constexpr std::uint64_t kBudgetMebibyte = std::uint64_t{1} << 20U;
 
 std::uint64_t CacheMebibytes(std::uint64_t flag, std::optional<std::uint64_t> limit) {
-  const StorageBudget budget = MakeStorageBudget(flag, limit, 1024);
+  const MemberBudget budget = MakeMemberBudget(flag, limit, 1024);
   EXPECT_GE(budget.block_cache_bytes, kBudgetMebibyte);  // the database refuses less
   return (budget.block_cache_bytes + budget.record_cache_bytes) / kBudgetMebibyte;
 }
 
-TEST(StorageBudgetTest, TheCachesTakeAnEighthOfTheMemoryLimit) {
+TEST(MemberBudgetTest, TheCachesTakeAnEighthOfTheMemoryLimit) {
   EXPECT_EQ(CacheMebibytes(0, 128 * kBudgetMebibyte), 16U);
   EXPECT_EQ(CacheMebibytes(0, 2048 * kBudgetMebibyte), 256U);
   EXPECT_EQ(CacheMebibytes(0, std::nullopt), 128U);
 }
 
-TEST(StorageBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
+TEST(MemberBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
   EXPECT_EQ(CacheMebibytes(500 * kBudgetMebibyte, 128 * kBudgetMebibyte), 500U);
   EXPECT_EQ(CacheMebibytes(1, std::nullopt), 4U);
   EXPECT_EQ(CacheMebibytes(UINT64_MAX, std::nullopt), kBudgetMebibyte);
 }
 
-TEST(StorageBudgetTest, AllFilesStayOpenOnlyUnderAHighLimit) {
-  EXPECT_GT(MakeStorageBudget(0, std::nullopt, 4096).open_files_max, 0);
-  EXPECT_EQ(MakeStorageBudget(0, std::nullopt, 65536).open_files_max, 0);
+TEST(MemberBudgetTest, AllSharesTogetherLeaveAQuarterOfTheLimit) {
+  for (std::uint64_t limit = 64 * kBudgetMebibyte; limit < UINT32_MAX; limit *= 2) {
+    const MemberBudget budget = MakeMemberBudget(0, limit, 1024);
+    std::uint64_t bytes = budget.block_cache_bytes + budget.record_cache_bytes +
+                          (6 * budget.write_buffer_bytes) + (2 * budget.log_bytes);
+    for (const auto& [name, pool] : budget.clients.pools()) bytes += pool->capacity();
+    EXPECT_LE(bytes, limit / 4 * 3);
+    EXPECT_GE(budget.write_buffer_bytes, kBudgetMebibyte);  // the database refuses less
+  }
+}
+
+TEST(MemberBudgetTest, AllFilesStayOpenOnlyUnderAHighLimit) {
+  EXPECT_GT(MakeMemberBudget(0, std::nullopt, 4096).open_files_max, 0);
+  EXPECT_EQ(MakeMemberBudget(0, std::nullopt, 65536).open_files_max, 0);
   EXPECT_GE(65536 - ConnectionFiles(65536), 16384U);
 }
 
-TEST(StorageBudgetTest, ConnectionsLeaveEnoughDescriptorsForTwoDatabases) {
+TEST(MemberBudgetTest, ConnectionsLeaveEnoughDescriptorsForTwoDatabases) {
   for (const std::uint64_t limit : {256U, 1024U, 16383U}) {
-    const int database = MakeStorageBudget(0, std::nullopt, limit).open_files_max;
+    const int database = MakeMemberBudget(0, std::nullopt, limit).open_files_max;
     EXPECT_LE(ConnectionFiles(limit) + 2 * static_cast<std::uint64_t>(database) + 150, limit);
   }
   EXPECT_EQ(ConnectionFiles(150), 0U);

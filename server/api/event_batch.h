@@ -1,0 +1,40 @@
+// EventBatch: the events of one large watch response, shared by all streams that send them.
+//
+// Thread: RecentBatches on the raft+apply loop. A batch never changes, so any thread may read it.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "foundation/base/byte_source.h"
+#include "server/budget/pool.h"
+#include "server/watch/event.h"
+
+namespace quorate::server::api {
+
+struct EventBatch {
+  std::vector<watch::EventBytes> events;
+  budget::ReservationPtr memory;
+};
+using EventBatchPtr = std::shared_ptr<const EventBatch>;
+
+// A message of `head` and `events`, which are not copied. REQUIRES: they are a part of the batch.
+std::shared_ptr<ByteSource> MakeEventMessage(std::string head, EventBatchPtr batch,
+                                             std::span<const watch::EventBytes> events);
+
+// The hub offers the same events to one stream after another, so a few batches are enough.
+class RecentBatches {
+ public:
+  EventBatchPtr Find(const std::vector<watch::EventBytes>& events) const;
+  void Add(const EventBatchPtr& batch) { batches_[next_++ % batches_.size()] = batch; }
+
+ private:
+  std::array<std::weak_ptr<const EventBatch>, 8> batches_;
+  std::size_t next_ = 0;
+};
+
+}  // namespace quorate::server::api

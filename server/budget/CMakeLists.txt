@@ -1,0 +1,1 @@
+quorate_library(budget SOURCES client_memory.cc pool.cc USES base)
