@@ -18,8 +18,8 @@ std::optional<long double> FactorOfSuffix(std::string_view suffix) {
   suffix.remove_prefix(1);
   if (suffix.starts_with('+') && !suffix.starts_with("+-")) suffix.remove_prefix(1);
   int exponent = 0;
-  const char* const end = suffix.data() + suffix.size();
-  const auto parsed = std::from_chars(suffix.data(), end, exponent);
+  const char* const end = suffix.end();
+  const auto parsed = std::from_chars(suffix.begin(), end, exponent);
   if (parsed.ec != std::errc() || parsed.ptr != end || exponent < -30 || exponent > 30)
     return std::nullopt;
   return std::pow(10.0L, static_cast<long double>(exponent));
@@ -29,9 +29,9 @@ std::optional<long double> FactorOfSuffix(std::string_view suffix) {
 
 std::optional<long double> ParseQuantity(std::string_view text) {
   const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789."));
-  const char* const end = digits.data() + digits.size();
+  const char* const end = digits.end();
   long double number = 0;
-  const auto parsed = std::from_chars(digits.data(), end, number);
+  const auto parsed = std::from_chars(digits.begin(), end, number);
   const auto factor = FactorOfSuffix(text.substr(digits.size()));
   if (parsed.ec != std::errc() || parsed.ptr != end || !factor || number * *factor >= 0x1p62L) {
     return std::nullopt;

@@ -16,7 +16,8 @@ class StreamThrottle {
   static constexpr std::size_t kRequestsMax = 4096;  // fewer if they are large
 
   void Add(rpc::Stream& stream, std::size_t request_bytes = 0) {
-    if ((waiting_ += request_bytes + kOverheadBytes) < kBytesMax) return;
+    waiting_ += request_bytes + kOverheadBytes;
+    if (waiting_ < kBytesMax) return;
     // The flag is set after the pause, so that no other thread can resume before it.
     stream.PauseMessages();
     paused_ = true;

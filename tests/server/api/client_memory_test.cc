@@ -153,14 +153,13 @@ TEST_F(ClientMemoryTest, AWaitingListReleasesTheStoreWhenItIsCancelledOrASnapsho
   const auto list = Range("k", "l");
   member_.node.installing = true;
   member_.environment.RunLater();
-  EXPECT_EQ(list->refusal.value_or(Error{}).code, Code::kUnavailable);
+  EXPECT_EQ(list->refusal.value().code, Code::kUnavailable);
   EXPECT_TRUE(member_.context.store->idle());
 }
 
 TEST_F(ClientMemoryTest, OnlyAResponseThatCanNeverFitIsRefused) {
   Fill(34);
-  EXPECT_EQ(Range("k", "l", /*in_parts=*/false)->refusal.value_or(Error{}).code,
-            Code::kResourceExhausted);
+  EXPECT_EQ(Range("k", "l", /*in_parts=*/false)->refusal.value().code, Code::kResourceExhausted);
   const auto in_parts = Range("k", "l");
   ReadToEnd(*in_parts);
   EXPECT_TRUE(in_parts->reply);
