@@ -61,14 +61,15 @@ struct Server::Impl {
   std::optional<guard::ExitReason> Start();
   std::optional<guard::ExitReason> OpenTls();
   std::optional<guard::ExitReason> BindPorts();
-  std::optional<guard::ExitReason> OpenData();
+  // known: of a fresh member: the others, until the log names them.
+  std::optional<guard::ExitReason> OpenData(node::PeerUrls& known);
   std::optional<guard::ExitReason> OpenState(boot::Boot& boot);
   void MakeNetwork(const boot::Boot& boot);
   std::optional<guard::ExitReason> OpenNode(boot::Boot& boot);
   void MakeApi(const boot::Boot& boot);
   http::HttpServer::Handler PeerHandler();
   std::optional<guard::ExitReason> AwaitRollback();
-  std::optional<guard::ExitReason> Greet();
+  std::optional<guard::ExitReason> Greet(const node::PeerUrls& known);
   void Run();
   void FinishRollback();
   void ServeClients();
@@ -99,7 +100,6 @@ struct Server::Impl {
   ProcessServices services;
   std::unique_ptr<auth::Tokens> tokens;
   std::unique_ptr<statemachine::Machine> machine;
-  node::PeerUrls known;  // of a fresh member: the others, until the log names them
   std::unique_ptr<NodeNetwork> network;
   std::unique_ptr<node::Driver> driver;
   std::unique_ptr<ClientApi> client_api;
@@ -113,12 +113,13 @@ struct Server::Impl {
 std::optional<guard::ExitReason> Server::Impl::Start() {
   if (auto failed = OpenTls()) return failed;
   if (auto failed = BindPorts()) return failed;
-  if (auto failed = OpenData()) return failed;
+  node::PeerUrls known;
+  if (auto failed = OpenData(known)) return failed;
   ports->AnswerPeers(PeerHandler());
   ports->ServePeers();
   ports->ServeMetrics();
   if (auto failed = AwaitRollback()) return failed;
-  if (auto failed = Greet()) return failed;
+  if (auto failed = Greet(known)) return failed;
   Run();
   return std::nullopt;
 }
@@ -143,7 +144,7 @@ std::optional<guard::ExitReason> Server::Impl::BindPorts() {
   return std::nullopt;
 }
 
-std::optional<guard::ExitReason> Server::Impl::OpenData() {
+std::optional<guard::ExitReason> Server::Impl::OpenData(node::PeerUrls& known) {
   // A wrong flag must be found before a directory of etcd is imported.
   auto made = MakeTokens(options, disk, clock, random);
   if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
@@ -173,6 +174,10 @@ std::optional<guard::ExitReason> Server::Impl::OpenData() {
   if (auto failed = OpenState(boot)) return failed;
   peers->SetCluster(boot.cluster, boot.self);
   MakeNetwork(boot);
+  for (const membership::Member& member : boot.known_members) {
+    if (member.id != boot.self) known[member.id] = member.peer_urls;
+  }
+  network->UpdatePeers(known);
   if (auto failed = OpenNode(boot)) return failed;
   MakeApi(boot);
   return std::nullopt;
@@ -209,10 +214,6 @@ void Server::Impl::MakeNetwork(const boot::Boot& boot) {
           .cluster = &machine->cluster(),
           .counters = &observer.counters(),
           .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }});
-  for (const membership::Member& member : boot.known_members) {
-    if (member.id != boot.self) known[member.id] = member.peer_urls;
-  }
-  network->UpdatePeers(known);
 }
 
 std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
@@ -311,7 +312,7 @@ std::optional<guard::ExitReason> Server::Impl::AwaitRollback() {
 // Runs before this member votes or acknowledges anything. With --force-new-cluster there are no
 // other members to ask, unless this start begins a new member (`known`), where the flag has no
 // effect.
-std::optional<guard::ExitReason> Server::Impl::Greet() {
+std::optional<guard::ExitReason> Server::Impl::Greet(const node::PeerUrls& known) {
   node::PeerUrls others = options.force_new_cluster ? node::PeerUrls() : machine->Peers();
   if (others.empty()) others = known;
   const auto begun = guard->Begin(random.Next(), others, options.election_timeout);

@@ -1,7 +1,7 @@
 // ResetLimit: a token bucket for the calls that a client cancels before they are answered.
 //
 // Such calls cost a client nothing, so it could start them faster than any server can work
-// (CVE-2023-44487). Answered calls do not count: etcd's client ends each KeepAliveOnce by a cancel.
+// (CVE-2023-44487). Answered calls do not count: etcd's KeepAliveOnce cancels each of its calls.
 //
 // Thread: the loop.
 #pragma once
