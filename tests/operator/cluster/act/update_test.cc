@@ -82,7 +82,7 @@ TEST_F(UpdateTest, WithPolicyManualMembersWaitForTheCommandThatTheStatusNames) {
   EXPECT_EQ(MembersWith("--log-level=debug"), 0);
   EXPECT_TRUE(cluster_.IsReady()) << "nothing is under way";
   const std::string command =
-      "kubectl -n db annotate --overwrite etcdcluster a quorate.dev/update=";
+      "kubectl quorate -n db approve a, or annotate it with quorate.dev/approve=";
   EXPECT_THAT(kube::Text(cluster_.Status(), "/plan/waitingFor"), HasSubstr(command));
   const std::string told = ConditionText("UpdateWaits");
   ASSERT_THAT(told, HasSubstr(command));
@@ -93,7 +93,7 @@ TEST_F(UpdateTest, WithPolicyManualMembersWaitForTheCommandThatTheStatusNames) {
   EXPECT_EQ(MembersWith("--log-level=debug"), 0) << "and applies no update";
 
   cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [&](Json& object) {
-    object["metadata"]["annotations"]["quorate.dev/update"] =
+    object["metadata"]["annotations"]["quorate.dev/approve"] =
         told.substr(told.find(command) + command.size());
   });
   EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; })) << cluster_.Trouble();
