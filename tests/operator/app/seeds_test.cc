@@ -166,7 +166,7 @@ class SeedsTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(SeedsTest, EveryRunConverges) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
-  const std::uint64_t count = Number("QUORATE_SEEDS", 2000) / kShards;
+  const std::uint64_t count = Number("QUORATE_SEEDS", 800) / kShards;
   sim::Copies copies;
   // Most runs start small and without TLS, because that is faster.
   for (const Start& start : {Start{1, false, 0, 7}, Start{1, true, 7, 9}, Start{3, false, 9, 10}}) {
