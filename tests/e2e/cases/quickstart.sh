@@ -1,12 +1,16 @@
-# The two-command promise: the quickstart ends with a cluster of three that holds a key, and running it again is quick.
+# The two-command promise: the quickstart ends with a cluster of three that holds a key, and running it again redoes nothing.
 tell "the quickstart, on the stage that is up"
 "$ROOT/deploy/quickstart.sh" --name "$STAGE" --skip-build >"$LOGS/first.txt" 2>&1 || { tail -30 "$LOGS/first.txt" >&2; fail "the quickstart failed"; }
 expect_match "the quickstart shows the key" 'get quickstart/hello: written' "$(cat "$LOGS/first.txt")"
 
+pods() { local NS; for NS in default quorate-system; do look pods '.items[] | select(.metadata.deletionTimestamp == null) | .metadata.uid'; done | sort; }
+before=$(pods)
 begin=$SECONDS
 "$ROOT/deploy/quickstart.sh" --name "$STAGE" --skip-build >"$LOGS/second.txt" 2>&1 || { tail -30 "$LOGS/second.txt" >&2; fail "the second quickstart failed"; }
 tell "again: $((SECONDS - begin)) s"
-((SECONDS - begin <= 30)) || fail "running the quickstart again took $((SECONDS - begin)) s; 30 are allowed"
+expect_equal "images that were built again" 0 "$(grep -c 'image .*: built' "$LOGS/second.txt")"
+expect_match "Kubernetes is reused" "cluster '$STAGE' is running" "$(cat "$LOGS/second.txt")"
+expect_equal "the pods of the operator and the members" "$before" "$(pods)"
 
 NS=default
 expect_equal "members" 3 "$(status_of demo .status.voters)"
