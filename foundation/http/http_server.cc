@@ -158,6 +158,7 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
   Condition emptied;
   std::unordered_map<const void*, std::shared_ptr<HttpSession>> sessions QUORATE_GUARDED_BY(mutex);
   bool draining QUORATE_GUARDED_BY(mutex) = false;
+  bool keep_alive QUORATE_GUARDED_BY(mutex) = true;
 };
 
 HttpServer::HttpServer(HttpServerOptions options, Handler handler)
@@ -183,6 +184,7 @@ void HttpServer::Serve(std::shared_ptr<net::Connection> connection, std::string_
       });
   {
     MutexLock lock(impl_->mutex);
+    if (!impl_->keep_alive) session->DisableKeepAlive();
     if (impl_->draining) {
       connection->Close();
       return;
@@ -190,6 +192,17 @@ void HttpServer::Serve(std::shared_ptr<net::Connection> connection, std::string_
     impl_->sessions.emplace(key, session);
   }
   session->Begin(already_read);
+}
+
+void HttpServer::SetKeepAlive(bool enabled) {
+  {
+    MutexLock lock(impl_->mutex);
+    impl_->keep_alive = enabled;
+  }
+  if (enabled) return;
+  for (const auto& session : impl_->Sessions()) {
+    session->connection()->loop().Post([session] { session->connection()->Close(); });
+  }
 }
 
 void HttpServer::Drain(std::chrono::milliseconds patience) {

@@ -85,6 +85,10 @@ class HttpServer {
   // Call on the loop of the connection.
   void Serve(std::shared_ptr<net::Connection> connection, std::string_view already_read = {});
 
+  // Switching it off closes all connections now, and later ones after their first response. Any
+  // thread.
+  void SetKeepAlive(bool enabled);
+
   // Closes idle connections now, busy ones after their answer, and all that remain after
   // `patience`. Blocks. REQUIRES: not called on a loop of the connections.
   void Drain(std::chrono::milliseconds patience);

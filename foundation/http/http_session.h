@@ -28,6 +28,7 @@ class HttpSession final : public net::ConnectionHandler,
   void Begin(std::string_view already_read);
   // Closes the connection now if it is idle, otherwise after the answer.
   void Drain();
+  void DisableKeepAlive() { draining_ = true; }
 
   void OnData(std::string_view bytes) override;
   void OnDrained() override;

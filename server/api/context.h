@@ -24,6 +24,7 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "server/api/blocked_reads.h"
+#include "server/api/published_fitness.h"
 #include "server/api/usage.h"
 #include "server/apply/answer.h"
 #include "server/apply/applier.h"
@@ -160,6 +161,7 @@ struct Context {
   auth::Tokens* tokens = nullptr;
   io::Random* random = nullptr;
   mutable Usage usage;
+  mutable PublishedFitness fitness;
   mutable std::atomic<int> polls_without_leader = 0;  // consecutive; only LeaderWatch writes it
 
   // Runs task(const State&) on the raft+apply loop.

@@ -3,6 +3,7 @@
 #include <google/protobuf/message.h>
 
 #include "server/api/caller_identity.h"
+#include "server/api/draining.h"
 #include "server/api/leader_watch.h"
 #include "server/api/read_only.h"
 #include "server/auth/tokens.h"
@@ -66,9 +67,13 @@ void Gate::RunForUser(const Context& context, CallPtr call, Needs needs, Handler
                });
 }
 
-Status Gate::Check(const Context& context, rpc::UnaryCall& call, Served served) {
-  TRY(CheckCall(context, call, served, Type::kUnary));
-  return context.limits.read_only && served != Served::kAlways ? CheckReadOnly(call) : Status();
+bool Gate::Admit(const Context& context, rpc::UnaryCall& call, Served served) {
+  Status status = CheckCall(context, call, served, Type::kUnary);
+  if (status.ok() && context.limits.read_only && served != Served::kAlways)
+    status = CheckReadOnly(call);
+  if (status.ok()) return !TurnAway(context.fitness.verdict(), call, served);
+  call.Fail(std::move(status).error());
+  return false;
 }
 
 void Gate::Stream(std::string_view method, Served served,
@@ -78,6 +83,7 @@ void Gate::Stream(std::string_view method, Served served,
       [&context = context_, served, handler = std::move(handler)](const StreamPtr& stream) {
         Status status = CheckCall(context, *stream, served, Type::kStream);
         if (!status.ok()) return stream->Finish(std::move(status));
+        if (TurnAway(context.fitness.verdict(), *stream, served)) return;
         if (served != Served::kAlways && TokenIsNew(context, *stream)) {
           stream->PauseMessages();
           context.Read(node::Consistency::kLinearizable,

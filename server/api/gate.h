@@ -8,7 +8,8 @@
 // order of the checks is etcd's: a learner refuses all methods but those that need only its own
 // data; the call is counted; a call that demands a leader (metadata `hasleader`) is refused while
 // there is none (for streams, see leader_watch.h); then comes the user who calls, if authentication
-// is on. A read-only member refuses every change before it asks who calls (read_only.h).
+// is on. A read-only member refuses every change before it asks who calls (read_only.h), and an
+// unfit one turns most calls away (draining.h).
 //
 // Ownership: borrows the router; the context must outlive the last call.
 // Thread: registration before the router is used; handlers on their connection's loop. Those that
@@ -79,7 +80,8 @@ class Gate {
 
   template <auto kHandler>
   static void Run(const Context& context, CallPtr call);
-  static Status Check(const Context& context, rpc::UnaryCall& call, Served served);
+  // Returns false if it has ended the call.
+  static bool Admit(const Context& context, rpc::UnaryCall& call, Served served);
   // Runs the handler once the call's token is known here, and its user may use the method.
   static void RunForUser(const Context& context, CallPtr call, Needs needs, Handler handler);
 
@@ -135,9 +137,7 @@ void Gate::Unary(std::string_view method, Served served, Needs needs) const {
   const load::RequestKind kind = load::KindOfMethod(path);
   router_.Unary(path, [&context = context_, kind, served, needs](CallPtr received) {
     CallPtr call = Observe(context, kind, std::move(received));
-    if (Status status = Check(context, *call, served); !status.ok()) {
-      return call->Fail(std::move(status).error());
-    }
+    if (!Admit(context, *call, served)) return;
     if (served != Served::kAlways && context.tokens->enabled()) {
       return RunForUser(context, std::move(call), needs, &Run<kHandler>);
     }
@@ -152,9 +152,7 @@ void Gate::Unary(std::string_view method) const {
     CallPtr call = Observe(context, kind, std::move(received));
     typename RequestOf<decltype(kHandler)>::Type request;
     if (!request.ParseFromString(call->request())) return call->Fail(Malformed());
-    if (Status status = Check(context, *call, kServed(request)); !status.ok()) {
-      return call->Fail(std::move(status).error());
-    }
+    if (!Admit(context, *call, kServed(request))) return;
     if (context.tokens->enabled()) {
       return RunForUser(context, std::move(call), Needs::kNothing, &Run<kHandler>);
     }

@@ -37,6 +37,10 @@ http::HttpResponse MethodNotAllowed() {
 }
 
 void CheckRead(const Context& context, node::Consistency consistency, Verdict verdict) {
+  Status fit = context.fitness.CheckLoopRuns();
+  if (fit.ok() && consistency == node::Consistency::kLinearizable)
+    fit = context.fitness.CheckServes();
+  if (!fit.ok()) return verdict(std::move(fit));
   context.Read(consistency, [verdict = std::move(verdict)](Status status, const State* state) {
     if (!status.ok()) return verdict(std::move(status));
     mvcc::RangeQuery query;
@@ -97,8 +101,10 @@ void CheckSerializable(const Context& context, Verdict verdict) {
   CheckRead(context, node::Consistency::kSerializable, std::move(verdict));
 }
 // Reads wait while a snapshot is being installed, which takes minutes for a large database. A
-// restart would only begin it again, so the member is alive as long as its loop runs.
+// restart would only begin it again, so the member is alive as long as its loop runs. Nor does a
+// restart help a stalled disk, and the member could then no longer tell the operator about it.
 void CheckAlive(const Context& context, Verdict verdict) {
+  if (context.fitness.verdict().unfit == UnfitReason::kDiskStalled) return verdict(Status());
   if (!context.node->status().installing_snapshot) {
     return CheckSerializable(context, std::move(verdict));
   }

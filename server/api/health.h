@@ -6,6 +6,8 @@
 // learner. A full store fails /health but not the other two, so that no probe kills a member that
 // an administrator has to clean up.
 //
+// An unfit member fails the reads at once, with its reason.
+//
 // Source: etcd server/etcdserver/api/etcdhttp/health.go (bodies byte for byte).
 #pragma once
 

@@ -14,42 +14,45 @@ namespace {
 using grpc::health::v1::HealthCheckRequest;
 using grpc::health::v1::HealthCheckResponse;
 
-HealthCheckResponse StatusOf(const std::string& service) {
+HealthCheckResponse StatusOf(const Context& context, const std::string& service) {
   HealthCheckResponse response;
-  response.set_status(service.empty() ? HealthCheckResponse::SERVING
-                                      : HealthCheckResponse::SERVICE_UNKNOWN);
+  response.set_status(context.fitness.verdict().drains ? HealthCheckResponse::NOT_SERVING
+                                                       : HealthCheckResponse::SERVING);
+  if (!service.empty()) response.set_status(HealthCheckResponse::SERVICE_UNKNOWN);
   return response;
 }
 
-void CheckHealth(const Context& /*context*/, const CallPtr& call,
-                 const HealthCheckRequest& request) {
-  const HealthCheckResponse response = StatusOf(request.service());
+void CheckHealth(const Context& context, const CallPtr& call, const HealthCheckRequest& request) {
+  const HealthCheckResponse response = StatusOf(context, request.service());
   if (response.status() == HealthCheckResponse::SERVICE_UNKNOWN) {
     return call->Fail({Code::kNotFound, "unknown service"});
   }
   call->Reply(response.SerializeAsString());
 }
 
-void ListHealth(const Context& /*context*/, const CallPtr& call,
+void ListHealth(const Context& context, const CallPtr& call,
                 const grpc::health::v1::HealthListRequest& /*request*/) {
   grpc::health::v1::HealthListResponse response;
-  (*response.mutable_statuses())[""] = StatusOf("");
+  (*response.mutable_statuses())[""] = StatusOf(context, "");
   call->Reply(response.SerializeAsString());
 }
 
-// The status never changes while the member serves, so the first response is the only one. The
-// stream stays open until the client cancels it.
-void WatchHealth(LeaderWatch& leader_watch, const StreamPtr& stream) {
+// The stream stays open until the client cancels it.
+void WatchHealth(const Context& context, LeaderWatch& leader_watch, const StreamPtr& stream) {
   const std::weak_ptr<rpc::Stream> weak = stream;
   leader_watch.Register(stream, [weak] {
     if (const auto open = weak.lock()) open->Finish(errors::NoLeader());
   });
-  stream->OnMessage([weak, started = false](const std::string& message) mutable {
+  stream->OnMessage([&context, weak, started = false](const std::string& message) mutable {
     const auto open = weak.lock();
     if (open == nullptr || std::exchange(started, true)) return;
     HealthCheckRequest request;
     if (!request.ParseFromString(message)) return open->Finish(Malformed());
-    open->Send(StatusOf(request.service()).SerializeAsString());
+    const auto send = [&context, weak, service = request.service()] {
+      if (const auto call = weak.lock()) call->Send(StatusOf(context, service).SerializeAsString());
+    };
+    if (request.service().empty()) context.fitness.Subscribe(open, send);
+    send();
   });
   stream->OnCancel([stream] {});  // keeps the stream open
 }
@@ -62,7 +65,9 @@ void RegisterGrpcHealth(rpc::Router& router, const Context& context, LeaderWatch
   gate.Unary<ListHealth>("List", Served::kByVoters);
   gate.Stream(
       "Watch", Served::kByVoters,
-      [&leader_watch](const StreamPtr& stream) { WatchHealth(leader_watch, stream); },
+      [&context, &leader_watch](const StreamPtr& stream) {
+        WatchHealth(context, leader_watch, stream);
+      },
       /*endless=*/true);
 }
 

@@ -51,6 +51,11 @@ Json MembersOf(const Context& context, const node::RaftStatus& status) {
   return members;
 }
 
+std::string UnfitOf(const Context& context) {
+  const auto reason = context.fitness.verdict().unfit;
+  return reason ? UnfitName(*reason) : "";
+}
+
 // A short text that changes whenever one of the facts changes for which a client may wait.
 std::string StateOf(const State& state) {
   const node::RaftStatus status = state.node->status();
@@ -66,6 +71,7 @@ std::string StateOf(const State& state) {
                       roster->removed.contains(state.identity.member),
                       roster->version ? roster->version->ToString() : "",
                       AlarmsOf(state),
+                      UnfitOf(state),
                       members};
   const std::string text = DumpJson(facts);
   return ToHex(Crc32c(0, AsBytes(text)));
@@ -106,6 +112,8 @@ std::string StatusJson(const State& state) {
                {"startedUnixSeconds", facts.started_unix_seconds},
                {"clusterVersion", roster->version ? roster->version->ToString() : "not_decided"},
                {"alarms", AlarmsOf(state)},
+               {"unfit", UnfitOf(state)},
+               {"draining", state.fitness.verdict().drains},
                {"members", MembersOf(state, status)}};
   return DumpJson(json) + "\n";
 }
@@ -173,6 +181,9 @@ void RegisterInfo(rpc::Router& router, const Context& context) {
   });
   router.Http("/quorate/status", [&context, polls = std::make_shared<LongPolls>()](
                                      const ExchangePtr& exchange) {
+    if (const Status runs = context.fitness.CheckLoopRuns(); !runs.ok()) {
+      return exchange->Respond(http::HttpResponse::Text(503, runs.error().message));
+    }
     context.OnLoop([polls, exchange,
                     since = std::string(SinceOf(exchange->request().query()))](const State& state) {
       if (since.empty()) return LongPolls::Answer(state, exchange);

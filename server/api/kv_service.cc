@@ -86,18 +86,11 @@ void Range(const Context& context, CallPtr call, etcdserverpb::RangeRequest requ
   });
 }
 
-bool FitsQuota(const Context& context, std::uint64_t cost) {
-  return cost == 0 || context.quota().Admits(cost);
-}
-
 // Refuses a write that does not fit the quota, and raises the alarm. The alarm stops the writes of
 // all clients, so only a caller who may make this write raises it: check(state, caller) says so.
 template <typename Check>
-void RefuseOverQuota(const Context& context, const CallPtr& call, Check check) {
-  const auto refuse = [&context, call] {
-    RaiseNoSpace(context);
-    call->Fail(errors::NoSpace());
-  };
+void RefuseOverQuota(const Context& context, const CallPtr& call, std::uint64_t cost, Check check) {
+  const auto refuse = [&context, call, cost] { call->Fail(RefuseForSpace(context, cost)); };
   if (!context.tokens->enabled()) return refuse();
   context.OnLoop([call, refuse, check = std::move(check),
                   known = Identify(context, *call)](const State& state) {
@@ -141,12 +134,15 @@ void Put(const Context& context, const CallPtr& call) {
   if (Status status = apply::CheckPut(*put); !status.ok()) {
     return call->Fail(std::move(status).error());
   }
-  if (!FitsQuota(context, apply::PutCost(put->key.size(), put->value.size()))) {
+  const std::uint64_t cost = apply::PutCost(put->key.size(), put->value.size());
+  if (!HasSpace(context, cost)) {
     // The key points into the call.
     const auth::PutFacts facts{.key = put->key, .lease = put->lease, .prev_kv = put->prev_kv};
-    return RefuseOverQuota(context, call, [facts](const State& state, const auth::Caller& caller) {
-      return auth::CheckPut(state.auth_store(), caller, facts, apply::KeysOfLeases(*state.lessor));
-    });
+    return RefuseOverQuota(context, call, cost,
+                           [facts](const State& state, const auth::Caller& caller) {
+                             return auth::CheckPut(state.auth_store(), caller, facts,
+                                                   apply::KeysOfLeases(*state.lessor));
+                           });
   }
   // Nearly always the client's own bytes are exactly what was understood of them.
   if (call->request().size() != apply::PutSize(*put)) call->request() = apply::EncodePut(*put);
@@ -254,9 +250,10 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
                  });
     return;
   }
-  if (!FitsQuota(context, apply::TxnCost(request))) {
+  if (const std::uint64_t cost = apply::TxnCost(request); !HasSpace(context, cost)) {
     return RefuseOverQuota(
-        context, call, [request = std::move(request)](const State& state, const Caller& caller) {
+        context, call, cost,
+        [request = std::move(request)](const State& state, const Caller& caller) {
           return CheckRights(state, caller, request);
         });
   }
@@ -284,6 +281,15 @@ void Compact(const Context& context, const CallPtr& call, etcdserverpb::Compacti
 }
 
 }  // namespace
+
+bool HasSpace(const Context& context, std::uint64_t cost) {
+  return cost == 0 || (context.quota().Admits(cost) && !context.quota().disk_scarce());
+}
+
+Error RefuseForSpace(const Context& context, std::uint64_t cost) {
+  if (!context.quota().Admits(cost)) RaiseNoSpace(context);
+  return errors::NoSpace();
+}
 
 void RaiseNoSpace(const Context& context) {
   if (context.Raised(apply::AlarmKind::kNoSpace)) return;

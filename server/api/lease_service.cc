@@ -30,9 +30,8 @@ void Grant(const Context& context, CallPtr call, etcdserverpb::LeaseGrantRequest
   while (request.id() == 0) {
     request.set_id(static_cast<std::int64_t>(context.node->NextRequestId() & kLeaseIdMask));
   }
-  if (!context.quota().Admits(apply::kLeaseCost)) {
-    RaiseNoSpace(context);
-    return call->Fail(errors::NoSpace());
+  if (!HasSpace(context, apply::kLeaseCost)) {
+    return call->Fail(RefuseForSpace(context, apply::kLeaseCost));
   }
   ProposeFor(context, std::move(call), apply::RequestField::kLeaseGrant, request);
 }

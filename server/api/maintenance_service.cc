@@ -68,6 +68,7 @@ void ReplyStatus(const State& state, const CallPtr& call) {
     downgrade.set_targetversion(target->ToString());
   }
   if (status.leader == MemberId{}) response.add_errors(errors::NoLeader().message);
+  if (const auto reason = state.fitness.verdict().unfit) response.add_errors(UnfitTag(*reason));
   for (const auto& alarm : state.applier->alarms().List(apply::AlarmKind::kNone)) {
     response.add_errors(AlarmText(alarm));
   }
@@ -76,6 +77,8 @@ void ReplyStatus(const State& state, const CallPtr& call) {
 
 void AnswerStatus(const Context& context, CallPtr call,
                   const etcdserverpb::StatusRequest& /*request*/) {
+  if (const auto runs = context.fitness.CheckLoopRuns(); !runs.ok())
+    return call->Fail(runs.error());
   context.OnLoop([call = std::move(call)](const State& state) { ReplyStatus(state, call); });
 }
 

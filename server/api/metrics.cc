@@ -74,6 +74,15 @@ void CollectServer(const State& state, const Counters& counters, Exposition& out
   }
 }
 
+void CollectFitness(const fitness::Verdict& verdict, Exposition& out) {
+  for (const UnfitReason reason : kUnfitReasons) {
+    out.Gauge("quorate_unfit", "1 if this member is unfit for this reason, otherwise 0.",
+              Number(verdict.unfit == reason), {{"reason", UnfitName(reason)}});
+  }
+  out.Gauge("quorate_draining", "1 while this member sends its clients away, otherwise 0.",
+            Number(verdict.drains));
+}
+
 void CollectGuards(const GuardCounters& counters, Exposition& out) {
   out.Counter("quorate_hello_unknown_total",
               "Number of members that did not answer this member's rollback check at startup.",
@@ -293,27 +302,30 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
                      const rpc::Server& clients, std::shared_ptr<PrefixMetrics> prefixes) {
   router.Http("/metrics", [&, prefixes = std::move(prefixes)](
                               const std::shared_ptr<http::HttpExchange>& exchange) {
-    context.OnLoop([&context, &counters, &clients, prefixes, exchange](const State& state) {
-      auto out = std::make_shared<Exposition>();
+    const auto out = std::make_shared<Exposition>();
+    const auto respond = [&context, &counters, &clients, exchange, out] {
+      CollectFitness(context.fitness.verdict(), *out);
+      CollectGuards(counters.guards, *out);
+      CollectTimings(context.usage, counters, *out);
+      CollectUsage(context, clients.counters(), *out);
+      CollectMemory(context, clients.counters(), *out);
+      CollectPeers(context, *out);
+      CollectTraffic(context, *out);
+      CollectProcess(context, *out);
+      CollectGrpc(clients.router(), *out);
+      http::HttpResponse response;
+      response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+      response.body = out->Text();
+      exchange->Respond(std::move(response));
+    };
+    if (context.fitness.verdict().loop_blocked) return respond();
+    context.OnLoop([&counters, prefixes, exchange, out, respond](const State& state) {
       CollectServer(state, counters, *out);
       CollectStore(state, *out);
       CollectLeaseTimes(state.lessor->counts(), *out);
       CollectApplyTimings(counters, *out);
       prefixes->Collect(state, *out);
-      exchange->loop().Post([&context, &counters, &clients, exchange, out] {
-        CollectGuards(counters.guards, *out);
-        CollectTimings(context.usage, counters, *out);
-        CollectUsage(context, clients.counters(), *out);
-        CollectMemory(context, clients.counters(), *out);
-        CollectPeers(context, *out);
-        CollectTraffic(context, *out);
-        CollectProcess(context, *out);
-        CollectGrpc(clients.router(), *out);
-        http::HttpResponse response;
-        response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-        response.body = out->Text();
-        exchange->Respond(std::move(response));
-      });
+      exchange->loop().Post(respond);
     });
   });
 }

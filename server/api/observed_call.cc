@@ -97,6 +97,10 @@ class ObservedCall final : public rpc::UnaryCall {
     End("", 0, error.message);
     call_->Fail(std::move(error));
   }
+  void Refuse(Error error) override {
+    End("", 0, error.message);
+    call_->Refuse(std::move(error));
+  }
 
   // A read that its client has given up on is dropped without a response. Those are the slowest.
   ~ObservedCall() override {

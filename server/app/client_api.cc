@@ -55,6 +55,13 @@ ClientApi::ClientApi(const Parts& parts)
   context_.tokens = parts.tokens;
   context_.clock = parts.clock;
   context_.random = parts.random;
+  fitness_monitor_.emplace(
+      duties::FitnessMonitor::Parts{.context = &context_,
+                                    .driver = parts.driver,
+                                    .clock = parts.clock,
+                                    .client_servers = parts.ports->client_servers(),
+                                    .peer_tls = parts.tls.to_peers,
+                                    .election_timeout = parts.election_timeout});
   Register(*parts.ports, *parts.counters, parts.tls);
   if (parts.gateway) RegisterGateway(*parts.ports, *parts.gateway);
   RegisterEtcd2(*parts.ports, parts.discovery_service);

@@ -20,6 +20,7 @@
 #include "server/app/client_snapshots.h"
 #include "server/app/server_environment.h"
 #include "server/auth/tokens.h"
+#include "server/duties/fitness_monitor.h"
 #include "server/gateway/gateway.h"
 #include "server/listeners/member_tls.h"
 #include "server/listeners/ports.h"
@@ -39,6 +40,7 @@ class ClientApi {
     budget::ClientMemory memory;
     std::string data_dir;
     std::chrono::nanoseconds request_timeout;
+    std::chrono::nanoseconds election_timeout;
     const io::Clock* clock;
     io::Disk* disk;
     listeners::Ports* ports;
@@ -57,6 +59,7 @@ class ClientApi {
 
   const api::State& context() const { return context_; }
   api::LeaderWatch& leader_watch() { return leader_watch_; }
+  duties::FitnessMonitor& fitness_monitor() { return *fitness_monitor_; }
 
   // Ends the calls that wait for memory or for their client. Call on the raft+apply loop, after the
   // node has stopped.
@@ -75,7 +78,8 @@ class ClientApi {
   ServerEnvironment environment_;
   api::State context_;
   api::LeaderWatch leader_watch_;
-  process::FairThreadPool passwords_{"passwords", 2};  // last, so it stops first
+  std::optional<duties::FitnessMonitor> fitness_monitor_;  // made when context_ is complete
+  process::FairThreadPool passwords_{"passwords", 2};      // last, so it stops first
 };
 
 }  // namespace quorate::server::app

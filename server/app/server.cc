@@ -12,7 +12,6 @@
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
 #include "foundation/net/this_machine.h"
-#include "server/api/kv_service.h"
 #include "server/app/authentication.h"
 #include "server/app/client_api.h"
 #include "server/app/counting_observer.h"
@@ -258,6 +257,7 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .memory = budget.clients,
                        .data_dir = options.data_dir,
                        .request_timeout = NodeOptions(options, budget).request_timeout(),
+                       .election_timeout = options.election_timeout,
                        .clock = &clock,
                        .disk = &disk,
                        .ports = ports.get(),
@@ -271,9 +271,8 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .tls = tls,
                        .gateway = GatewayOptions(options),
                        .discovery_service = options.discovery_service});
-  duties::MonitorReserve(
-      ports->peer_loop(), *background, machine->applier().quota(), boot.reserve,
-      [this] { driver->Post([this] { api::RaiseNoSpace(client_api->context()); }); });
+  duties::MonitorReserve(ports->peer_loop(), *background, machine->applier().quota(), boot.reserve,
+                         [this] { client_api->fitness_monitor().CheckNow(); });
   guard = MakeGuard(
       GuardParts{.loop = &ports->peer_loop(),
                  .peers = peers.get(),
@@ -364,6 +363,7 @@ void Server::Impl::FinishRollback() {
 
 void Server::Impl::ServeClients() {
   log::Info("ready to serve client requests");
+  client_api->fitness_monitor().Start();
   ports->ServeClients();
   log::Info("serving client traffic", {{"urls", strings::Join(options.listen_client_urls, ",")}});
   TellServiceManager();
@@ -388,6 +388,7 @@ void Server::Impl::Stop(bool flush) {
 }
 
 void Server::Impl::StopNode() {
+  if (client_api != nullptr) client_api->fitness_monitor().Stop();
   ports->peer_loop().RunSync([this] {
     if (duties != nullptr) duties->Stop();
     if (guard != nullptr) guard->Stop();

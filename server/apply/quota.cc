@@ -42,7 +42,6 @@ Quota::Quota(std::int64_t limit) : shown_limit_(limit == 0 ? kQuotaDefault : lim
 
 bool Quota::Admits(std::uint64_t cost) const {
   if (cost == 0) return true;
-  if (disk_scarce_.load(std::memory_order_relaxed)) return false;
   if (shown_limit_ < 0) return true;
   return used() + cost < static_cast<std::uint64_t>(shown_limit_);
 }

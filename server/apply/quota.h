@@ -36,8 +36,8 @@ class Quota {
   void SetUsed(std::uint64_t bytes) { used_.store(bytes, std::memory_order_relaxed); }
   std::uint64_t used() const { return used_.load(std::memory_order_relaxed); }
 
-  // Reports whether the disk itself is nearly full. While it is, only requests that cost nothing
-  // are admitted.
+  // Reports whether the disk itself is nearly full. While it is, this member proposes only requests
+  // that cost nothing.
   void SetDiskScarce(bool scarce) {
     disk_scarce_.store(scarce, std::memory_order_relaxed);
     disk_looks_.fetch_add(1, std::memory_order_release);

@@ -35,13 +35,12 @@ Status DiskReserve::Look(bool makes_file) {
   if (reserve_bytes_ == 0) return {};
   const std::uint64_t available = TRY(Available());
   if (available < reserve_bytes_ && !scarce_.exchange(true)) {
-    log::Warn("the disk is nearly full; writes are rejected until space is freed",
+    log::Warn("the disk is nearly full; this member rejects writes until space is freed",
               {{"available-bytes", available}, {"reserve-bytes", reserve_bytes_}});
   }
   if (available >= 2 * reserve_bytes_ && scarce_.exchange(false)) {
-    log::Info(
-        "the disk has free space again; writes are accepted once the NOSPACE alarm is disarmed",
-        {{"available-bytes", available}});
+    log::Info("the disk has free space again; if the NOSPACE alarm is raised, disarm it",
+              {{"available-bytes", available}});
   }
   PlanNextLook(available);
   const bool whole = TRY(Whole());

@@ -1,10 +1,10 @@
 // DiskReserve: keeps enough space free that a full disk can be cleaned up.
 //
 // A member whose disk is full to the last byte cannot even apply the deletion that would make room.
-// So the member refuses writes, with etcd's "database space exceeded" and its NOSPACE alarm, when
-// less space is free than the reserve; deletions and compactions go on and use the rest. Other
-// programs may fill the disk too, so a file, `member/reserve`, occupies as much space again. The
-// file is removed when less than half of the reserve is left.
+// So the member refuses its own clients' writes when less space is free than the reserve; deletions
+// and compactions go on and use the rest. Other programs may fill the disk too, so a file,
+// `member/reserve`, occupies as much space again. The file is removed when less than half of the
+// reserve is left.
 //
 //   free space            writes    the file
 //   3 x reserve or more   taken     is made (again)

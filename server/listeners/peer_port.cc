@@ -13,6 +13,7 @@
 #include "server/api/lease_service.h"
 #include "server/api/maintenance_service.h"
 #include "server/guard/peer_json.h"
+#include "server/listeners/fitness_route.h"
 #include "server/membership/downgrade.h"
 #include "server/peer/headers.h"
 
@@ -54,11 +55,15 @@ int GuardStatus(const Error& error) {
   return 412;
 }
 
-void AskGuard(const api::Context& context, const ExchangePtr& exchange, guard::Guard& guard) {
+void AnswerOwnRoute(const api::Context& context, const ExchangePtr& exchange, guard::Guard& guard) {
   if (!Expect(context, exchange, "POST")) return;
   if (exchange->request().headers.Get(peer::kClusterIdHeader) !=
       ToHex(context.identity.cluster.value)) {
     return RespondText(context, exchange, 412, peer::kClusterMismatch);
+  }
+  if (exchange->request().path() == kFitnessPath) {
+    return Respond(context, exchange,
+                   http::HttpResponse::Json(200, FormatFitnessReport(context.fitness.report())));
   }
   exchange->ReadBody(kBodyBytesMax, [&context, &guard, exchange](const Result<std::string>& body) {
     if (!body.ok()) return RespondText(context, exchange, 400, "error reading body");
@@ -204,7 +209,7 @@ http::HttpServer::Handler MakePeerHandler(const api::Context& context, peer::Tra
   return [&context, &transport, &guard, kPromote](ExchangePtr exchange) {
     const std::string_view path = exchange->request().path();
     if (path.starts_with("/raft")) return transport.Serve(std::move(exchange));
-    if (path.starts_with("/quorate/")) return AskGuard(context, exchange, guard);
+    if (path.starts_with("/quorate/")) return AnswerOwnRoute(context, exchange, guard);
     if (path == "/members") return Members(context, exchange);
     if (path == "/members/hashkv") return AnswerHashKv(context, exchange);
     if (path.starts_with(kPromote)) return Promote(context, exchange, path.substr(kPromote.size()));

@@ -65,6 +65,8 @@ class Ports {
   rpc::Router& http_router() { return *http_router_; }      // of --listen-client-http-urls
   rpc::Router& metrics_router() { return *metrics_router_; }
   const rpc::Server& client_server() const { return *client_server_; }
+  // The servers of --listen-client-urls and --listen-client-http-urls.
+  std::vector<rpc::Server*> client_servers() { return {client_server_.get(), http_server_.get()}; }
   // Tracks clients on the addresses that accept both TLS and plaintext.
   const std::shared_ptr<ClientTracker>& client_tracker() const { return client_tracker_; }
 

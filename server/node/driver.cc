@@ -185,6 +185,12 @@ void Driver::Campaign() {
   Post([this] { core_.Campaign(); });
 }
 
+fitness::Vitals Driver::vitals(Instant now) const {
+  fitness::Vitals vitals = status_.vitals(now);
+  if (log_writer_->idle()) vitals.write_running = {};  // a blocked loop has not seen the write end
+  return vitals;
+}
+
 // ---- the turn ----
 
 bool Driver::Turn(std::chrono::nanoseconds patience) {
@@ -431,6 +437,7 @@ void Driver::FinishTurn() {
     applying_.AnswerClients(proposer_);
   }
   status_.NoteProgress(core_.committed(), core_.applied());
+  status_.NoteTurn(now_, writes_.running_since(), gate_.waiting_since());
   if (observer_ != nullptr) observer_->Proposals(proposer_.waiting(), proposer_.failed());
   ContinueStop();
 }

@@ -110,6 +110,9 @@ class Driver final : public Node {
   Term term() const override { return status_.term(); }
   bool is_learner() const override { return status_.is_learner(); }
 
+  // Any thread, also while the loop is blocked.
+  fitness::Vitals vitals(io::Clock::Instant now) const;
+
   // From the network. Takes the messages; returns how many had to be dropped.
   std::size_t Deliver(std::vector<raft::Message>& messages) { return inbox_.Add(messages); }
   void ReportUnreachable(MemberId member);

@@ -12,12 +12,9 @@
 // sync of more than kQuick (a tenth of the usual heartbeat interval) the next 32 writes go to the
 // thread, and after each further slow sync twice as many as the time before. Each quick sync on a
 // trusted disk lowers that number by one.
-// The risk is one slow sync now and then, during which this member neither hears nor answers, as if
-// its processor had paused. That is harmless: only followers with at most one waiting
-// client do lone writes, so heartbeats are sent however slow the disk is. A leader that misses an
-// answer for less than an election timeout does nothing. And if the disks of a majority are slow
-// for longer, no thread could commit anything. A leader whose own disk hangs for that long hands
-// over (Driver::LeaveLeadToQuickerDisk).
+// During such a sync this member neither hears nor answers. Only followers with at most one waiting
+// client do lone writes, so heartbeats are sent however slow the disk is. If the sync hangs,
+// another thread sends the clients away (fitness/judge.h).
 //
 // Errors: after the first error nothing is written any more, since the file's tail is unknown. The
 // error is reported once, and later writes are discarded.
@@ -93,6 +90,7 @@ class LogWriter {
 
   // Whether RunOnce would find a write.
   bool waiting() const { return queue_.size() > 0; }
+  bool idle() const { return !waiting() && !writing_; }  // any thread
 
   std::uint64_t syncs() const { return syncs_; }  // batches made durable, so far
 

@@ -1,5 +1,6 @@
 #include "server/node/published_status.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace quorate::server::node {
@@ -31,6 +32,25 @@ std::uint64_t PublishedStatus::unapplied() const {
   const std::uint64_t committed = committed_.load(std::memory_order_relaxed);
   const std::uint64_t applied = applied_.load(std::memory_order_relaxed);
   return committed > applied ? committed - applied : 0;
+}
+
+void PublishedStatus::NoteTurn(Instant began, std::optional<Instant> write_began,
+                               std::optional<Instant> read_began) {
+  turn_began_.store(began, std::memory_order_relaxed);
+  write_began_.store(write_began.value_or(Instant::max()), std::memory_order_relaxed);
+  read_began_.store(read_began.value_or(Instant::max()), std::memory_order_relaxed);
+}
+
+fitness::Vitals PublishedStatus::vitals(Instant now) const {
+  const auto age = [now](Instant began) { return now - std::min(now, began); };
+  const RaftStatus raft = status();
+  return {.write_running = age(write_began_),
+          .since_turn = age(turn_began_),
+          .read_waiting = age(read_began_),
+          .leader = raft.leader,
+          .applied = raft.applied,
+          .committed = raft.committed,
+          .leader_committed = raft.leader_report.durable};
 }
 
 }  // namespace quorate::server::node

@@ -5,22 +5,29 @@
 // after each turn. A reader may ask for everything at once, or for single facts, which takes no
 // lock.
 //
-// Thread: Publish and NoteProgress from the loop; everything else from any.
+// Thread: Publish and the Note functions from the loop; everything else from any.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 
 #include "foundation/base/ids.h"
 #include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "server/fitness/vitals.h"
 #include "server/node/node.h"
 
 namespace quorate::server::node {
 
 class PublishedStatus {
  public:
+  using Instant = io::Clock::Instant;
+
   void Publish(RaftStatus status);
   void NoteProgress(LogIndex committed, LogIndex applied);
+  void NoteTurn(Instant began, std::optional<Instant> write_began,
+                std::optional<Instant> read_began);
 
   // The last published RaftStatus, with the newest commit index and applied index.
   RaftStatus status() const;
@@ -29,6 +36,7 @@ class PublishedStatus {
   bool is_learner() const { return learner_.load(std::memory_order_relaxed); }
   // How many committed entries are not applied yet.
   std::uint64_t unapplied() const;
+  fitness::Vitals vitals(Instant now) const;
 
  private:
   std::atomic<std::uint64_t> leader_{0};
@@ -36,6 +44,10 @@ class PublishedStatus {
   std::atomic<bool> learner_{false};
   std::atomic<std::uint64_t> committed_{0};
   std::atomic<std::uint64_t> applied_{0};
+  // The maximum stands for "none".
+  std::atomic<Instant> turn_began_{Instant::max()};
+  std::atomic<Instant> write_began_{Instant::max()};
+  std::atomic<Instant> read_began_{Instant::max()};
   mutable Mutex mutex_;
   RaftStatus status_ QUORATE_GUARDED_BY(mutex_);
 };

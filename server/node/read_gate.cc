@@ -48,6 +48,13 @@ bool ReadGate::Run(LogIndex applied, const std::function<bool()>& enough) {
   return true;
 }
 
+std::optional<ReadGate::Instant> ReadGate::waiting_since() const {
+  if (!confirmed_.empty()) return confirmed_.front().read.started;
+  if (!asked_.empty()) return asked_.front().started;
+  if (!waiting_.empty()) return waiting_.front().started;
+  return std::nullopt;
+}
+
 void ReadGate::LeaderChanged() {
   if (contexts_.empty()) {
     AskAgain();  // the round was never sent: ask the new leader at once

@@ -69,6 +69,8 @@ class ReadGate {
   void LeaderChanged();
   void Expire(Instant now);
   void FailAll(const Error& error);
+  // When the oldest linearizable read arrived.
+  std::optional<Instant> waiting_since() const;
   std::size_t size() const {  // of both kinds
     return serializable_.size() + waiting_.size() + asked_.size() + confirmed_.size();
   }

@@ -44,6 +44,9 @@ class Writes {
   }
   bool IsWritten(std::uint64_t number) const { return number <= written_; }
   bool running() const { return written_ < submitted_; }  // whether a write has not ended yet
+  std::optional<Instant> running_since() const {
+    return running() ? std::optional(stalled_since_) : std::nullopt;
+  }
   // Whether a write runs, and none has completed for this long.
   bool StalledFor(std::chrono::nanoseconds time, Instant now) const {
     return running() && now - stalled_since_ >= time;

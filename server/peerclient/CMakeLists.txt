@@ -1,4 +1,4 @@
 quorate_library(peerclient
   SOURCES leader_client.cc peer_client.cc
-  USES base tls net http membership boot listeners
+  USES base tls net http membership fitness boot listeners
   LINKS vendor::json)

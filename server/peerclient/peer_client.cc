@@ -1,5 +1,6 @@
 #include "server/peerclient/peer_client.h"
 
+#include <algorithm>
 #include <deque>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "foundation/base/json_text.h"
 #include "foundation/base/mutex.h"
 #include "foundation/net/endpoint.h"
+#include "server/listeners/fitness_route.h"
 #include "server/listeners/peer_port.h"
 
 namespace quorate::server::peerclient {
@@ -179,6 +181,15 @@ void PeerClient::AskVersion(std::vector<std::string> peer_urls,
       [done = std::move(done)](Result<http::HttpResponse> answer) {
         if (!answer.ok()) return done(answer.error());
         done(ParseVersionAnswer(*answer));
+      });
+}
+
+void PeerClient::AskFitness(std::vector<std::string> peer_urls, std::chrono::milliseconds timeout,
+                            std::function<void(const fitness::PeerAnswer&)> done) {
+  const AnswerLimits limits{.timeout = timeout / std::max<std::int64_t>(std::ssize(peer_urls), 1)};
+  Try(client_, std::move(peer_urls), MakeRequest("POST", listeners::kFitnessPath, ""), limits,
+      [done = std::move(done)](const Result<http::HttpResponse>& response) {
+        done(listeners::ToPeerAnswer(response));
       });
 }
 

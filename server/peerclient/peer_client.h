@@ -18,6 +18,7 @@
 #include "foundation/net/event_loop.h"
 #include "foundation/tls/tls.h"
 #include "server/boot/formation.h"
+#include "server/fitness/judge.h"
 #include "server/membership/downgrade.h"
 
 namespace quorate::server::peerclient {
@@ -39,6 +40,9 @@ class PeerClient {
   // Tries the URLs in turn.
   void AskVersion(std::vector<std::string> peer_urls,
                   std::function<void(Result<membership::MemberVersion>)> done);
+
+  void AskFitness(std::vector<std::string> peer_urls, std::chrono::milliseconds timeout,
+                  std::function<void(const fitness::PeerAnswer&)> done);
 
   // POSTs to the first URL that answers. Returns the body for status 200. Other statuses become
   // errors with the body's text: 404 NotFound, 412 FailedPrecondition, 408 Unavailable, else

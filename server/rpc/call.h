@@ -83,6 +83,9 @@ class UnaryCall : public Call {
     CHECK(false);
   }
   virtual void Fail(Error error) = 0;
+  // Fails a call that has had no effect, so that gRPC's clients repeat it by themselves, even if it
+  // is a write. They do not see the error's text.
+  virtual void Refuse(Error error) { Fail(std::move(error)); }
   // Replies or fails, as `answer` says.
   void Answer(Result<std::string> answer) {
     if (answer.ok()) {

@@ -489,7 +489,21 @@ void H2Connection::Drain() {
   draining_ = Draining::kNoticed;
   nghttp2_submit_shutdown_notice(session_);
   nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, kDrainPing.data());
-  Pump();
+  MarkDirty();
+}
+
+void H2Connection::Shed(const Error& reason, Server::Interrupts interrupts) {
+  Drain();
+  std::vector<std::shared_ptr<H2Stream>> ended;
+  for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
+    if (stream->kind() == H2Stream::Kind::kHttp) {
+      stream->Reset();
+    } else if (stream->kind() != H2Stream::Kind::kPending &&
+               (stream->endless() || interrupts(stream->headers().path()))) {
+      ended.push_back(stream->links.self);
+    }
+  }
+  for (const auto& stream : ended) stream->FailNow(reason.code, reason.message);
 }
 
 void H2Connection::FinishDrain() {

@@ -49,6 +49,11 @@ class H2Connection final : public net::ConnectionHandler,
   void Drain();
   // Sends the last GOAWAY, and closes the connection when the last stream has ended.
   void FinishDrain();
+  // These two are for Server::BeginShedding.
+  void Shed(const Error& reason, Server::Interrupts interrupts);
+  void NoteUnavailable() {
+    if (context_->shedding) Drain();
+  }
   void Close() { transport_->Close(); }
 
   void OnData(std::string_view bytes) override;

@@ -9,6 +9,7 @@ namespace quorate::server::rpc {
 
 void H2Stream::SendHttpHeaders(int status, const http::Headers& headers, bool body_follows) {
   if (connection_ == nullptr || !answer_.Start()) return;
+  if (status == 503) connection_->NoteUnavailable();
   if (!body_follows) answer_.Finish(0, {});
   std::vector<std::pair<std::string, std::string>> fields;
   fields.emplace_back(":status", std::to_string(status));

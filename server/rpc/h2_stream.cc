@@ -195,6 +195,13 @@ void H2Stream::FailNow(Code code, std::string_view text) {
   if (known) NotifyCancel();
 }
 
+void H2Stream::Refuse() {
+  if (connection_ == nullptr) return;
+  count_.End(static_cast<int>(Code::kUnavailable));
+  connection_->NoteUnavailable();
+  connection_->ResetStream(*this, NGHTTP2_REFUSED_STREAM);
+}
+
 void H2Stream::Do(Action::Kind kind, std::string bytes, int code) {
   if (cancelled()) return;
   if (kind == Action::Kind::kMessage || kind == Action::Kind::kReply) {
@@ -326,6 +333,7 @@ void H2Stream::Queue(std::string bytes, std::shared_ptr<const std::string> share
 
 void H2Stream::Finish(int code, std::string_view text) {
   if (connection_ == nullptr || answer_.finished()) return;
+  if (code == static_cast<int>(Code::kUnavailable)) connection_->NoteUnavailable();
   answer_.Finish(code, text);
   count_.End(code);
   deadline_.Drop(*context_);

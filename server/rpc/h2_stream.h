@@ -66,6 +66,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
+  void Refuse();  // see UnaryCall::Refuse
   // Sends the part of a unary call's reply that begins at `offset`. The last part ends the call.
   void ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part);
   void Hold(budget::ReservationPtr memory);  // see Call::Hold

@@ -69,6 +69,9 @@ class UnaryHandle final : public CallHandle<UnaryCall> {
     if (!stream_->ClaimAnswer()) return;
     stream_->Do(Action::Kind::kFinish, std::move(error.message), static_cast<int>(error.code));
   }
+  void Refuse(Error /*error*/) override {
+    if (stream_->ClaimAnswer()) stream_->DoRun([stream = stream_] { stream->Refuse(); });
+  }
 
  private:
   std::size_t replied_bytes_ = 0;

@@ -8,6 +8,7 @@
 // Thread: Push from any; the rest on the loop.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -64,6 +65,7 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   void Shut() { timer_.reset(); }
 
   net::EventLoop& loop;
+  std::atomic<bool> shedding{false};  // see Server::BeginShedding; any thread
 
  private:
   bool HasLittleToSend();

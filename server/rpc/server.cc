@@ -11,6 +11,10 @@ namespace quorate::server::rpc {
 namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
+// A server that sheds its clients lets a new HTTP/2 connection wait. Meanwhile a client with
+// several endpoints uses the others, instead of reconnecting for every call.
+constexpr auto kSheddingDelay = std::chrono::milliseconds(250);
+constexpr std::size_t kDelayedBytesMax = 4096;
 
 }  // namespace
 
@@ -24,8 +28,9 @@ class ProtocolDetector final : public net::ConnectionHandler,
   using Decided = std::function<void(Protocol protocol, std::string_view already_read)>;
 
   ProtocolDetector(std::shared_ptr<net::Connection> connection, std::chrono::milliseconds patience,
-                   Decided decided)
+                   bool delays, Decided decided)
       : connection_(std::move(connection)),
+        delays_(delays),
         decided_(std::move(decided)),
         timer_(connection_->loop()) {
     timer_.Set(patience, [this] { connection_->Close(); });
@@ -36,14 +41,17 @@ class ProtocolDetector final : public net::ConnectionHandler,
   net::EventLoop& loop() { return connection_->loop(); }
 
   void OnData(std::string_view bytes) override {
+    const bool is_delayed = read_.size() >= kPreface.size();
     read_.append(bytes);
     const std::size_t size = std::min(read_.size(), kPreface.size());
     const bool like_http2 = std::string_view(read_).substr(0, size) == kPreface.substr(0, size);
     if (like_http2 && size < kPreface.size()) return;
-    timer_.Cancel();
-    connection_->Detach();
-    const auto self = shared_from_this();
-    decided_(like_http2 ? Protocol::kHttp2 : Protocol::kHttp1, read_);
+    if (!like_http2) return Decide(Protocol::kHttp1);
+    if (!delays_ || read_.size() > kDelayedBytesMax) return Decide(Protocol::kHttp2);
+    if (!is_delayed)
+      timer_.Set(kSheddingDelay, [this] {
+        if (!connection_->closed()) Decide(Protocol::kHttp2);
+      });
   }
 
   void OnClosed(const Error&) override {
@@ -53,7 +61,15 @@ class ProtocolDetector final : public net::ConnectionHandler,
   }
 
  private:
+  void Decide(Protocol protocol) {
+    const auto self = shared_from_this();
+    timer_.Cancel();
+    connection_->Detach();
+    decided_(protocol, read_);
+  }
+
   const std::shared_ptr<net::Connection> connection_;
+  const bool delays_;
   const Decided decided_;
   net::Timer timer_;
   std::string read_;
@@ -73,14 +89,22 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
     MutexLock lock(mutex);
     std::shared_ptr<LoopContext>& context = contexts[&loop];
     if (context == nullptr) context = std::make_shared<LoopContext>(loop);
+    context->shedding = shedding.load();
     return context;
+  }
+
+  void SetShedding(bool enabled) {
+    http.SetKeepAlive(!enabled);
+    MutexLock lock(mutex);
+    shedding = enabled;
+    for (const auto& [loop, context] : contexts) context->shedding = enabled;
   }
 
   // http2: the TLS handshake has already agreed on it, and only the first bytes are awaited.
   void Detect(const std::shared_ptr<net::Connection>& connection, bool http2) {
     const void* key = connection.get();
     auto detector = std::make_shared<ProtocolDetector>(
-        connection, options.preface_timeout,
+        connection, options.preface_timeout, shedding,
         [weak = weak_from_this(), key, connection, http2](Protocol protocol,
                                                           std::string_view read) {
           const std::shared_ptr<Impl> impl = weak.lock();
@@ -164,6 +188,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   std::unordered_map<const void*, std::shared_ptr<ProtocolDetector>> detectors
       QUORATE_GUARDED_BY(mutex);
   bool draining QUORATE_GUARDED_BY(mutex) = false;
+  std::atomic<bool> shedding{false};
   http::HttpServer http;
 };
 
@@ -228,6 +253,18 @@ void Server::Drain(std::chrono::milliseconds patience) {
     connection->context()->loop.RunSync([&connection] { connection->Close(); });
     connection->context()->loop.RunSync([] {});  // the OnClosed that Close posted runs before this
   }
+}
+
+void Server::BeginShedding(const Error& reason, Interrupts interrupts) {
+  impl_->SetShedding(true);
+  for (const auto& connection : impl_->Connections()) {
+    connection->context()->loop.Post(
+        [connection, reason, interrupts] { connection->Shed(reason, interrupts); });
+  }
+}
+
+void Server::EndShedding() {
+  impl_->SetShedding(false);
 }
 
 const ServerCounters& Server::counters() const {

@@ -92,6 +92,13 @@ class Server {
   // everything. Blocks. REQUIRES: not called on a loop of the connections.
   void Drain(std::chrono::milliseconds patience);
 
+  // Sends clients to other servers, but stays open. All connections get a GOAWAY. Their endless
+  // calls fail with `reason`, and so do those whose path `interrupts` selects. Until EndShedding, a
+  // new connection gets a GOAWAY with its first Unavailable. Neither function blocks.
+  using Interrupts = bool (*)(std::string_view path);
+  void BeginShedding(const Error& reason, Interrupts interrupts);
+  void EndShedding();
+
   const ServerCounters& counters() const;
   const Router& router() const;  // also holds the counters of each method
   std::size_t connection_count() const;

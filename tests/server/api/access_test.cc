@@ -385,7 +385,7 @@ TEST_F(AccessTest, ACertificateOfAnUnknownUserGrantsNoAccess) {
 // Regression: a put without permission raised the alarm, which then blocked root's writes.
 TEST_F(AccessTest, OnlyACallerWhoMayWriteRaisesTheNoSpaceAlarm) {
   const std::string alice = member_.Login("alice");
-  member_.context.applier->quota().SetDiskScarce(true);
+  member_.context.applier->quota().SetUsed(apply::kQuotaDefault);
   EXPECT_EQ(Put("b"), kEmpty);
   EXPECT_EQ(Put("b", 0, "nonsense"), kBadToken);
   EXPECT_EQ(Put("b", 0, alice), kDenied);

@@ -1,0 +1,1 @@
+quorate_library(fitness SOURCES judge.cc USES base io)
