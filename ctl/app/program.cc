@@ -191,6 +191,7 @@ cli::Command MakeProgram(cli::Session& session) {
     commands.push_back(backup_commands::VerifyCommand());
     commands.push_back(diagnostic_commands::TopCommand());
     commands.push_back(diagnostic_commands::LogLevelCommand());
+    commands.push_back(diagnostic_commands::QuotaCommands());
   } else {
     MarkOurOwn(session.program(), commands);
   }

@@ -7,5 +7,6 @@ namespace quorate::ctl::diagnostic_commands {
 
 cli::Command TopCommand();
 cli::Command LogLevelCommand();
+cli::Command QuotaCommands();
 
 }  // namespace quorate::ctl::diagnostic_commands

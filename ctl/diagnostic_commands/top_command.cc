@@ -197,7 +197,7 @@ cli::Command TopCommand() {
        {output::kTopOrders.begin(), output::kTopOrders.end()}},
       {"show",
        &flags->show,
-       "tables to show: size, prefixes, keys, users, clients, slow, watchers",
+       "tables to show: size, quotas, prefixes, keys, users, clients, slow, watchers",
        0,
        {output::kTopSections.begin(), output::kTopSections.end()}},
       {"once", &flags->once, "print once, even on a terminal"},

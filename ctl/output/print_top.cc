@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "ctl/output/text.h"
+#include "foundation/base/prefix_quotas.h"
 #include "foundation/base/strings.h"
 #include "foundation/base/utf8.h"
 
@@ -57,6 +58,22 @@ TopTable SizeTable(const quoratepb::KeySpaceResponse& key_space) {
                    (resource.empty() ? "" : " (" + strings::Printable(resource) + ")"));
   }
   if (key_space.other().bytes() > 0) add(key_space.other(), "(other)");
+  return table;
+}
+
+std::string LimitOrNone(std::uint64_t bytes) {
+  return bytes == 0 ? "none" : FormatBytes(bytes);
+}
+
+TopTable QuotasTable(const quoratepb::QuotasResponse& quotas) {
+  TopTable table{{{"USED", "QUOTA", "FULL", "KEYS", "OLD SIZE", "PREFIX"}}};
+  for (const quoratepb::QuotaUsage& usage : quotas.prefixes()) {
+    const std::uint64_t limit = usage.limit_bytes();
+    table.rows.push_back({FormatBytes(usage.used_bytes()), LimitOrNone(limit),
+                          limit == 0 ? "-" : std::to_string(100 * usage.used_bytes() / limit) + "%",
+                          std::to_string(usage.keys()), FormatBytes(usage.old_bytes()),
+                          NameOrNone(usage.prefix())});
+  }
   return table;
 }
 
@@ -171,6 +188,7 @@ Result<std::string> PrintTop(const Style& style, const TopReport& report,
   const MergedLoad load = MergeLoad(report.members, options);
   std::vector<TopTable> tables;
   if (report.key_space) tables.push_back(SizeTable(*report.key_space));
+  if (options.Shows("quotas")) tables.push_back(QuotasTable(load.quotas));
   if (options.Shows("prefixes")) tables.push_back(RatesTable("HOT PREFIX", load.prefixes));
   if (options.Shows("keys")) tables.push_back(RatesTable("HOT KEY", load.keys));
   if (options.Shows("users")) tables.push_back(RatesTable("USER", load.users));
@@ -184,6 +202,18 @@ Result<std::string> PrintTop(const Style& style, const TopReport& report,
   std::string text;
   for (const std::string& line : lines) text.append(FirstCharacters(line, screen.columns)) += '\n';
   return text;
+}
+
+Result<std::string> PrintQuotas(const Style& style, const quoratepb::QuotasResponse& quotas) {
+  const std::uint64_t default_bytes = TRY(ParseQuotas(quotas.settings())).default_bytes;
+  if (style.format == Format::kJson) return PrintQuotasJson(default_bytes, quotas);
+  if (style.format != Format::kSimple && style.format != Format::kTable)
+    return NotSupported(style.format);
+  std::vector<std::string> lines = {"Default quota: " + LimitOrNone(default_bytes)};
+  TopTable table = QuotasTable(quotas);
+  table.shown = table.rows.size() - 1;
+  AppendTable(table, lines);
+  return strings::Join(lines, "\n") + "\n";
 }
 
 }  // namespace quorate::ctl::output

@@ -17,4 +17,8 @@ Result<std::string> PrintTop(const Style& style, const TopReport& report,
 
 std::string PrintTopJson(const TopReport& report, const TopOptions& options);
 
+// Its table of quotas alone, with the default.
+Result<std::string> PrintQuotas(const Style& style, const quoratepb::QuotasResponse& quotas);
+std::string PrintQuotasJson(std::uint64_t default_bytes, const quoratepb::QuotasResponse& quotas);
+
 }  // namespace quorate::ctl::output

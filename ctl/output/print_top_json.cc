@@ -31,6 +31,18 @@ TopJson KeySpaceJson(const quoratepb::KeySpaceResponse& key_space) {
           {"other", UsageJson(key_space.other())}};
 }
 
+TopJson QuotasJson(const quoratepb::QuotasResponse& quotas) {
+  TopJson list = TopJson::array();
+  for (const quoratepb::QuotaUsage& usage : quotas.prefixes()) {
+    list.push_back({{"prefix", strings::Printable(usage.prefix())},
+                    {"limitBytes", usage.limit_bytes()},
+                    {"usedBytes", usage.used_bytes()},
+                    {"keys", usage.keys()},
+                    {"oldBytes", usage.old_bytes()}});
+  }
+  return list;
+}
+
 TopJson RatesJson(const Rates& rates) {
   return {{"writesPerSecond", rates.writes},
           {"readsPerSecond", rates.reads},
@@ -89,6 +101,8 @@ std::string PrintTopJson(const TopReport& report, const TopOptions& options) {
     json["clusterSize"] = load.cluster_size;
     json["windowSeconds"] = load.window_seconds;
     json["total"] = RatesJson(load.total);
+    if (options.Shows("quotas") && !load.quotas.prefixes().empty())
+      json["quotas"] = QuotasJson(load.quotas);
     if (options.Shows("prefixes")) json["prefixes"] = NamedRatesJson(load.prefixes);
     if (options.Shows("keys")) json["keys"] = NamedRatesJson(load.keys);
     if (options.Shows("users")) json["users"] = NamedRatesJson(load.users);
@@ -98,6 +112,10 @@ std::string PrintTopJson(const TopReport& report, const TopOptions& options) {
   }
   if (!report.errors.empty()) json["errors"] = report.errors;
   return DumpJson(json) + "\n";
+}
+
+std::string PrintQuotasJson(std::uint64_t default_bytes, const quoratepb::QuotasResponse& quotas) {
+  return DumpJson(TopJson{{"defaultBytes", default_bytes}, {"quotas", QuotasJson(quotas)}}) + "\n";
 }
 
 }  // namespace quorate::ctl::output

@@ -52,12 +52,24 @@ std::vector<Rates> MergeRates(const std::vector<quoratepb::LoadResponse>& member
   return rows;
 }
 
+quoratepb::QuotasResponse SelectQuotas(const quoratepb::QuotasResponse& all,
+                                       const TopOptions& options) {
+  quoratepb::QuotasResponse selected;
+  for (const quoratepb::QuotaUsage& usage : all.prefixes()) {
+    if (static_cast<std::size_t>(selected.prefixes_size()) == options.limit) break;
+    if (usage.prefix().starts_with(options.prefix) || options.prefix.starts_with(usage.prefix()))
+      *selected.add_prefixes() = usage;
+  }
+  return selected;
+}
+
 }  // namespace
 
 MergedLoad MergeLoad(const std::vector<quoratepb::LoadResponse>& members,
                      const TopOptions& options) {
   using quoratepb::LoadResponse;
   MergedLoad load;
+  if (!members.empty()) load.quotas = SelectQuotas(members.front().quotas(), options);
   load.prefixes = MergeRates(members, &LoadResponse::prefixes, options.prefix, options);
   load.keys = MergeRates(members, &LoadResponse::keys, options.prefix, options);
   load.users = MergeRates(members, &LoadResponse::users, "", options);

@@ -19,8 +19,8 @@ namespace quorate::ctl::output {
 
 inline constexpr std::array<std::string_view, 4> kTopOrders = {"requests", "writes", "reads",
                                                                "bytes"};
-inline constexpr std::array<std::string_view, 7> kTopSections = {
-    "size", "prefixes", "keys", "users", "clients", "slow", "watchers"};
+inline constexpr std::array<std::string_view, 8> kTopSections = {
+    "size", "quotas", "prefixes", "keys", "users", "clients", "slow", "watchers"};
 
 struct TopReport {
   std::optional<quoratepb::KeySpaceResponse> key_space{};
@@ -52,6 +52,7 @@ struct Rates {
 
 // The sum of all members, filtered, sorted and limited.
 struct MergedLoad {
+  quoratepb::QuotasResponse quotas;  // of the first member
   Rates total;
   std::vector<Rates> prefixes;
   std::vector<Rates> keys;

@@ -60,6 +60,7 @@ inline constexpr Method kRoleRevokePermission{"/etcdserverpb.Auth/RoleRevokePerm
 // Only Quorate has these.
 inline constexpr Method kKeySpace{"/quoratepb.Diagnostics/KeySpace", true};
 inline constexpr Method kLoad{"/quoratepb.Diagnostics/Load", true};
+inline constexpr Method kQuotas{"/quoratepb.Diagnostics/Quotas", true};
 inline constexpr Method kSetLogLevel{"/quoratepb.Diagnostics/SetLogLevel", true};
 
 }  // namespace quorate::etcdclient

@@ -25,6 +25,7 @@
 #include "foundation/io/random.h"
 #include "server/api/blocked_reads.h"
 #include "server/api/published_fitness.h"
+#include "server/api/quota_enforcer.h"
 #include "server/api/usage.h"
 #include "server/apply/answer.h"
 #include "server/apply/applier.h"
@@ -175,6 +176,7 @@ struct Context {
   // Whether any member has raised such an alarm.
   bool Raised(apply::AlarmKind kind) const;
   const apply::Quota& quota() const;
+  bool has_prefix_quotas() const;
 
   // The bytes of a response header. A revision of 0 is left out, as in the Cluster service.
   std::string Header(Revision revision) const {
@@ -208,6 +210,7 @@ struct State : Context {
   const io::Clock* clock = nullptr;
   mutable std::weak_ptr<ReadQueue> read_queue;  // while there are long reads
   mutable BlockedReads blocked_reads;
+  mutable QuotaEnforcer quotas;
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }
 
@@ -238,6 +241,10 @@ inline bool Context::Raised(apply::AlarmKind kind) const {
 
 inline const apply::Quota& Context::quota() const {
   return state().applier->quota();
+}
+
+inline bool Context::has_prefix_quotas() const {
+  return state().quotas.enabled();
 }
 
 }  // namespace quorate::server::api

@@ -12,6 +12,7 @@
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/key_space.h"
+#include "server/api/quota_report.h"
 #include "server/load/key_prefix.h"
 #include "server/load/prefix_breakdown.h"
 
@@ -31,8 +32,9 @@ void AnswerKeySpace(const Context& context, const CallPtr& call,
   });
 }
 
-quoratepb::LoadResponse ReportWatchers(const State& state, std::size_t limit) {
+quoratepb::LoadResponse ReportLoopState(const State& state, std::size_t limit) {
   quoratepb::LoadResponse report;
+  *report.mutable_quotas() = ReportQuotas(state, limit);
   report.set_watcher_count(state.hub->watcher_count());
   report.set_lagging_watcher_count(state.hub->slow_watcher_count());
   for (const watch::Lagging& lagging : state.hub->FurthestBehind(limit)) {
@@ -50,14 +52,24 @@ quoratepb::LoadResponse ReportWatchers(const State& state, std::size_t limit) {
 void AnswerLoad(const Context& context, const CallPtr& call,
                 const quoratepb::LoadRequest& request) {
   context.OnLoop([call, limit = load::EffectiveLimit(request.limit())](const State& state) {
-    call->loop().Post([&state, call, limit, watchers = ReportWatchers(state, limit)] {
+    call->loop().Post([&state, call, limit, of_loop = ReportLoopState(state, limit)] {
       quoratepb::LoadResponse report = state.usage.load.Report(net::EventLoop::Now(), limit);
-      report.MergeFrom(watchers);
+      report.MergeFrom(of_loop);
       report.set_member_id(state.identity.member.value);
       report.set_cluster_size(static_cast<std::uint32_t>(state.cluster->roster()->members.size()));
       call->Reply(report.SerializeAsString());
     });
   });
+}
+
+void AnswerQuotas(const Context& context, const CallPtr& call,
+                  const quoratepb::QuotasRequest& request) {
+  context.Read(node::Consistency::kLinearizable,
+               [call, limit = load::EffectiveLimit(request.limit())](const Status& read,
+                                                                     const State* state) {
+                 if (!read.ok()) return call->Fail(read.error());
+                 call->Reply(ReportQuotas(*state, limit).SerializeAsString());
+               });
 }
 
 Status ChangeLogLevel(std::string_view text) {
@@ -136,6 +148,7 @@ void RegisterDiagnostics(rpc::Router& router, const Context& context) {
   const Gate gate(router, context, "quoratepb.Diagnostics");
   gate.Unary<AnswerKeySpace>("KeySpace", Served::kByAnyMember, Needs::kRoot);
   gate.Unary<AnswerLoad>("Load", Served::kByAnyMember, Needs::kRoot);
+  gate.Unary<AnswerQuotas>("Quotas", Served::kByVoters, Needs::kRoot);
   gate.Unary<AnswerSetLogLevel>("SetLogLevel", Served::kByAnyMember, Needs::kRoot);
 }
 

@@ -13,7 +13,7 @@ namespace {
 constexpr auto kAboutThisMember = std::to_array<std::string_view>(
     {"/etcdserverpb.Maintenance/Defragment", "/etcdserverpb.Maintenance/Hash",
      "/etcdserverpb.Maintenance/MoveLeader", "/etcdserverpb.Maintenance/Snapshot",
-     "/quoratepb.Diagnostics/"});
+     "/quoratepb.Diagnostics/KeySpace"});
 constexpr auto kAdministration =
     std::to_array<std::string_view>({"/etcdserverpb.Auth/", "/etcdserverpb.Cluster/",
                                      "/etcdserverpb.KV/Compact", "/etcdserverpb.Maintenance/"});

@@ -100,7 +100,8 @@ inline node::Consistency ConsistencyOf(bool serializable) {
 // Proposes a request to the log for the user who calls, and answers the call with the result of
 // applying it. The log gets what this member has understood of the client's bytes, and no unknown
 // fields: a member of etcd may read those in another way, and it ends when it cannot read an entry.
-// The request waits while that user has its share of proposals in flight.
+// The request waits while that user has its share of proposals in flight, and is subject to the
+// quotas of its keys (quota_enforcer.h).
 void ProposeFor(const Context& context, CallPtr call, apply::RequestField field,
                 google::protobuf::Message& request);
 // Does the same for the encoded message. REQUIRES: it has no unknown fields, and each field once.

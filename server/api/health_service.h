@@ -1,8 +1,8 @@
 // HealthService: grpc.health.v1.Health, the health checks of gRPC.
 //
-// As in etcd, the only service name is "", and it is SERVING from the time when the member serves
-// clients until it stops. etcd can be configured to stop serving during defragmentation, but
-// Quorate's Defragment blocks no requests. /health and /readyz (health.h) say more about a member.
+// As in etcd, the only service name is "", and it is SERVING except while the member drains its
+// clients. etcd can be configured to stop serving during defragmentation, but Quorate's Defragment
+// blocks no requests. /health and /readyz (health.h) say more about a member.
 #pragma once
 
 #include "server/api/context.h"

@@ -304,6 +304,16 @@ void RaiseNoSpace(const Context& context) {
                         [](const Result<std::string>&) {});
 }
 
+void ProposeCompaction(const Context& context, Revision at, node::Node::Answer done) {
+  etcdserverpb::CompactionRequest request;
+  request.set_revision(at.value);
+  const std::uint64_t id = context.node->NextRequestId();
+  context.node->Propose(id,
+                        apply::MakeRequest(apply::RequestField::kCompaction,
+                                           request.SerializeAsString(), id, context.tokens->Root()),
+                        std::move(done));
+}
+
 void RegisterKv(rpc::Router& router, const Context& context) {
   const Gate gate(router, context, "etcdserverpb.KV");
   gate.Unary<Range, RangeServed>("Range");

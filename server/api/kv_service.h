@@ -17,6 +17,8 @@ bool HasSpace(const Context& context, std::uint64_t cost);
 Error RefuseForSpace(const Context& context, std::uint64_t cost);
 // Proposes the NOSPACE alarm for this member, unless such an alarm is raised already.
 void RaiseNoSpace(const Context& context);
+// Proposes a compaction as root.
+void ProposeCompaction(const Context& context, Revision at, node::Node::Answer done);
 
 void RegisterKv(rpc::Router& router, const Context& context);
 

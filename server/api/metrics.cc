@@ -10,6 +10,7 @@
 #include "server/api/grpc_metrics.h"
 #include "server/api/health.h"
 #include "server/api/info.h"
+#include "server/api/quota_report.h"
 #include "server/api/timing_metrics.h"
 #include "server/membership/version.h"
 
@@ -325,6 +326,7 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
       CollectLeaseTimes(state.lessor->counts(), *out);
       CollectApplyTimings(counters, *out);
       prefixes->Collect(state, *out);
+      CollectQuotas(state, *out);
       exchange->loop().Post(respond);
     });
   });

@@ -24,7 +24,7 @@ constexpr auto kHarmless = std::to_array<std::string_view>({
     "/etcdserverpb.Maintenance/Status",     "/grpc.health.v1.Health/Check",
     "/grpc.health.v1.Health/List",          "/quoratepb.Diagnostics/KeySpace",
     "/quoratepb.Diagnostics/Load",          "/quoratepb.Diagnostics/SetLogLevel",
-    "/v3electionpb.Election/Leader",
+    "/quoratepb.Diagnostics/Quotas",        "/v3electionpb.Election/Leader",
 });
 
 // Services and methods that only the operator may use for changes.

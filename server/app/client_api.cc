@@ -73,6 +73,7 @@ void ClientApi::EndWaitingCalls() {
     if (pool != context_.memory.requests.get()) pool->DropWaiters();
   }
   context_.blocked_reads.Clear();
+  context_.quotas.DropWaiting();
 }
 
 void ClientApi::Stop() {

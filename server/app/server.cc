@@ -363,6 +363,7 @@ void Server::Impl::FinishRollback() {
 
 void Server::Impl::ServeClients() {
   log::Info("ready to serve client requests");
+  client_api->context().OnLoop([](const api::State& state) { state.quotas.Refresh(state); });
   client_api->fitness_monitor().Start();
   ports->ServeClients();
   log::Info("serving client traffic", {{"urls", strings::Join(options.listen_client_urls, ",")}});

@@ -24,6 +24,7 @@ ClientMemory::ClientMemory(std::optional<std::uint64_t> memory_limit_bytes)
     : requests(MakePool(memory_limit_bytes, 16)),
       small_writes(MakePool(memory_limit_bytes, 64, kProposedBytesMax)),
       large_writes(MakePool(memory_limit_bytes, 64, kProposedBytesMax)),
+      delayed_writes(MakePool(memory_limit_bytes, 16)),
       small_reads(MakePool(memory_limit_bytes, 64)),
       large_reads(MakePool(memory_limit_bytes, 8)),
       watch_events(MakePool(memory_limit_bytes, 16)),
@@ -33,10 +34,11 @@ ClientMemory::ClientMemory(std::optional<std::uint64_t> memory_limit_bytes)
       unreserved_response_bytes_max(PlannedBytes(memory_limit_bytes) / 4),
       watch_round_bytes(std::min(PlannedBytes(memory_limit_bytes) / 512, 4 * kMebibyte)) {}
 
-std::array<std::pair<const char*, Pool*>, 7> ClientMemory::pools() const {
+std::array<std::pair<const char*, Pool*>, 8> ClientMemory::pools() const {
   return {{{"requests", requests.get()},
            {"small_writes", small_writes.get()},
            {"large_writes", large_writes.get()},
+           {"delayed_writes", delayed_writes.get()},
            {"small_reads", small_reads.get()},
            {"large_reads", large_reads.get()},
            {"watch_events", watch_events.get()},

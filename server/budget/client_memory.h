@@ -26,12 +26,13 @@ struct ClientMemory {
   explicit ClientMemory(std::optional<std::uint64_t> memory_limit_bytes = std::nullopt);
 
   // With their names in the metrics.
-  std::array<std::pair<const char*, Pool*>, 7> pools() const;
+  std::array<std::pair<const char*, Pool*>, 8> pools() const;
 
   std::shared_ptr<Pool> requests;      // large ones, from their first byte to the end of the call
   std::shared_ptr<Pool> small_writes;  // from the proposal until it is applied
   std::shared_ptr<Pool> large_writes;
-  std::shared_ptr<Pool> small_reads;  // from the first value read to the last byte sent
+  std::shared_ptr<Pool> delayed_writes;  // by a quota; nothing waits for this pool
+  std::shared_ptr<Pool> small_reads;     // from the first value read to the last byte sent
   std::shared_ptr<Pool> large_reads;
   std::shared_ptr<Pool> watch_events;   // a large response for a stream that has read the last one
   std::shared_ptr<Pool> watch_backlog;  // further responses; nothing waits for this pool

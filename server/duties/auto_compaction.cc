@@ -4,8 +4,7 @@
 #include <utility>
 
 #include "foundation/base/log.h"
-#include "proto/rpc.pb.h"
-#include "server/apply/request.h"
+#include "server/api/kv_service.h"
 
 namespace quorate::server::duties {
 namespace {
@@ -66,13 +65,8 @@ void AutoCompaction::Tick() {
   const auto at = decide_.Tick(clock_.Now(), context_.store->revision(), leading);
   if (!at) return;
   log::Info("starting auto compaction", {{"revision", *at}});
-  etcdserverpb::CompactionRequest request;
-  request.set_revision(at->value);
-  const std::uint64_t id = context_.node->NextRequestId();
-  context_.node->Propose(
-      id,
-      apply::MakeRequest(apply::RequestField::kCompaction, request.SerializeAsString(), id,
-                         context_.tokens->Root()),
+  api::ProposeCompaction(
+      context_, *at,
       [this, at = *at, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
         if (alive.expired()) return;
         // kOutOfRange: the history was already compacted to a later revision, which is as good.

@@ -41,7 +41,7 @@ Decision Judge::Step(Instant now, const Vitals& vitals, const std::vector<Member
     return decision;  // the rest would pile up in the loop's inbox
   decision.read = verdict_.drains;
   if (verdict_.drains && vitals.leader == self_) decision.transfer_to = ChooseNextLeader(now);
-  decision.raise_no_space = vitals.disk_full && CountWithRoom(now) < majority;
+  decision.raise_no_space = vitals.disk_full && !leaderless_since_ && CountWithRoom(now) < majority;
   return decision;
 }
 

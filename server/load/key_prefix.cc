@@ -23,10 +23,6 @@ std::string_view UpToSlash(std::string_view key, std::size_t from) {
 
 }  // namespace
 
-std::string_view FirstSegmentOf(std::string_view key) {
-  return UpToSlash(key.substr(0, kNameBytesMax), key.starts_with('/') ? 1 : 0);
-}
-
 std::string_view PrefixOf(std::string_view key) {
   key = key.substr(0, kNameBytesMax);
   const std::string_view first = FirstSegmentOf(key);

@@ -14,12 +14,13 @@
 #include <string>
 #include <string_view>
 
+#include "foundation/base/prefix_quotas.h"
+
 namespace quorate::server::load {
 
 // Reports cut names off after this many bytes, which bounds their memory.
 inline constexpr std::size_t kNameBytesMax = 256;
 
-std::string_view FirstSegmentOf(std::string_view key);
 std::string_view PrefixOf(std::string_view key);
 // `parent` and the next segment, or the whole key if that is its last. REQUIRES: the key begins
 // with `parent`.

@@ -40,6 +40,7 @@ KeyIndex::Written KeyIndex::AddRecord(KeyEntry** entry, std::string_view key, St
     *entry = arena_.NewEntry(key);
     (*entry)->latest = stamp;
     history_bytes_ += RowBytes(**entry, stamp);
+    if (meter_) meter_->AddRow(key, RowBytes(**entry, stamp), /*live=*/true);
     tree_.Insert(*entry);
   } else {
     if (!(*entry)->latest.tombstone()) written.previous = (*entry)->latest.id();
@@ -120,6 +121,22 @@ std::uint64_t KeyIndex::RowBytes(const KeyEntry& entry) {
   for (std::size_t i = 0; i < entry.history_count(); ++i)
     bytes += RowBytes(entry, entry.history(i));
   return bytes;
+}
+
+bool KeyIndex::MeterStep(std::size_t rows_max) {
+  if (!meter_) meter_.emplace();
+  if (!meter_->next()) return true;
+  auto cursor = tree_.LowerBound(*meter_->next());
+  meter_->SetNext(std::nullopt);
+  for (std::size_t rows = 0; cursor.Valid() && rows < rows_max; cursor.Next()) {
+    const KeyEntry& entry = cursor.entry();
+    const std::uint64_t latest = RowBytes(entry, entry.latest);
+    meter_->AddRow(entry.key(), latest, !entry.latest.tombstone());
+    meter_->AddRow(entry.key(), RowBytes(entry) - latest, /*live=*/false);
+    rows += 1 + entry.history_count();
+  }
+  if (cursor.Valid()) meter_->SetNext(std::string(cursor.entry().key()));
+  return !cursor.Valid();
 }
 
 void KeyIndex::Forget(KeyEntry* entry) {
@@ -215,6 +232,11 @@ std::size_t KeyIndex::CountDead(const KeyEntry& entry, Revision at) {
 void KeyIndex::Push(KeyEntry& entry, Stamp stamp) {
   CHECK(entry.latest.id() < stamp.id());
   const bool was_live = !entry.latest.tombstone();
+  if (meter_) meter_->AddRow(entry.key(), RowBytes(entry, stamp), !stamp.tombstone());
+  if (meter_ && was_live) {
+    meter_->AddRow(entry.key(), RowBytes(entry, entry.latest), /*live=*/false);
+    meter_->RemoveRow(entry.key(), RowBytes(entry, entry.latest), /*live=*/true);
+  }
   entry.AddHistory(arena_, entry.latest);
   entry.latest = stamp;
   history_bytes_ += RowBytes(entry, stamp);

@@ -21,6 +21,7 @@
 #include "server/mvcc/entry_arena.h"
 #include "server/mvcc/key_tree.h"
 #include "server/mvcc/revision_id.h"
+#include "server/mvcc/segment_meter.h"
 
 namespace quorate::server::mvcc {
 
@@ -152,6 +153,12 @@ class KeyIndex {
   // it has freed the space of deleted rows.
   std::uint64_t history_bytes() const { return history_bytes_; }
 
+  // Starts or continues to sum those bytes by first path segment. Returns true when meter() is
+  // complete; it then follows every change. REQUIRES: the index is completely restored.
+  bool MeterStep(std::size_t rows_max);
+  void StopMeter() { meter_.reset(); }
+  const SegmentMeter* meter() const { return meter_ && !meter_->next() ? &*meter_ : nullptr; }
+
  private:
   // Returns whether the key exists at `at`. *age: how many revisions of the key are newer.
   static bool FindIn(const KeyEntry& entry, RevisionId at, Stamp* found, std::size_t* age);
@@ -183,6 +190,7 @@ class KeyIndex {
   KeyTree tree_;
   std::unordered_map<const KeyEntry*, LeaseId> leases_;  // of the entries that have one
   std::uint64_t history_bytes_ = 0;
+  std::optional<SegmentMeter> meter_;
 };
 
 template <typename Visit>
@@ -244,6 +252,7 @@ bool KeyIndex::DropOldest(KeyEntry& entry, std::size_t count, Dead dead) {
   for (std::size_t i = 0; i < count; ++i) {
     const Stamp stamp = i < older ? entry.history(i) : entry.latest;
     history_bytes_ -= RowBytes(entry, stamp);
+    if (meter_) meter_->RemoveRow(entry.key(), RowBytes(entry, stamp), /*live=*/false);
     dead(stamp.id(), stamp.tombstone());
   }
   entry.DropHistory(arena_, std::min(count, older));

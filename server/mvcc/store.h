@@ -88,6 +88,10 @@ class Store {
   }
   // See KeyIndex: revisions that a compaction has yet to remove count too.
   std::uint64_t history_bytes() const { return index_->history_bytes(); }
+  // See KeyIndex. Reload stops the meter.
+  bool MeterStep(std::size_t rows_max) { return index_->MeterStep(rows_max); }
+  void StopMeter() { index_->StopMeter(); }
+  const SegmentMeter* meter() const { return index_->meter(); }
 
   ReadView view() const { return {RevisionId::EndOf(revision_), compact_revision_}; }
   ReadPin Pin(Revision at) { return {readers_, at}; }
