@@ -53,38 +53,46 @@ bool BudgetedRead::Step(mvcc::ReadBudget& slice) {
 }
 
 Result<BudgetedRead::Progress> BudgetedRead::Advance(mvcc::ReadBudget& slice) {
-  if (phase_ == Phase::kMeasuring) {
+  const budget::ClientMemory& pools = state_.memory;
+  if (phase_ == Phase::kMeasuringSort) {
+    const std::optional<std::size_t> bytes = TRY(MeasureSort(slice));
+    if (!bytes) return Progress::kMore;
+    phase_ = Phase::kMeasuring;
+    if (*bytes > kUnreservedReadBytesMax) TRY(Reserve(*pools.sorts, *bytes, sort_memory_));
+  }
+  if (phase_ == Phase::kMeasuring && !waits_) {
     const std::optional<Need> need = TRY(Measure(slice));
     if (!need) return Progress::kMore;
-    TRY(Reserve(*need));
+    phase_ = Phase::kWriting;
+    const bool is_small = need->single_key || need->bytes <= kSmallReadBytesMax;
+    budget::Pool& pool = *(is_small ? pools.small_reads : pools.large_reads);
+    if (need->bytes > kUnreservedReadBytesMax)
+      TRY(Reserve(pool, need->bytes * origin_.memory_factor(), memory_));
   }
-  if (phase_ == Phase::kWaiting) return Progress::kBlocked;
+  if (waits_) return Progress::kBlocked;
   return Write(slice);
 }
 
-Status BudgetedRead::Reserve(const Need& need) {
-  phase_ = Phase::kWriting;
-  if (need.bytes <= kUnreservedReadBytesMax) return {};
-  const std::size_t cost = need.bytes * origin_.memory_factor();
+// `place` is a member of this read.
+Status BudgetedRead::Reserve(budget::Pool& pool, std::size_t cost, budget::ReservationPtr& place) {
   if (cost > state_.memory.response_bytes_max) {
     return Error{
         Code::kResourceExhausted,
         "etcdserver: the response needs " + std::to_string(cost) +
             " bytes, more than half of this member's memory limit; read the range in pages"};
   }
-  const bool is_small = need.single_key || need.bytes <= kSmallReadBytesMax;
-  budget::Pool& pool = *(is_small ? state_.memory.small_reads : state_.memory.large_reads);
-  memory_ = pool.TryReserve(flow_, cost);
-  if (memory_ != nullptr) return {};
-  phase_ = Phase::kWaiting;
+  place = pool.TryReserve(flow_, cost);
+  if (place != nullptr) return {};
+  waits_ = true;
   pool.Reserve(flow_, cost,
-               [&context = state_, weak = weak_from_this()](budget::ReservationPtr memory) {
+               [&context = state_, granted = &place,
+                weak = weak_from_this()](budget::ReservationPtr memory) {
                  if (weak.expired()) return;  // not lock(): the read must end on the loop
-                 context.OnLoop([weak, memory = std::move(memory)](const State& now) {
+                 context.OnLoop([weak, granted, memory = std::move(memory)](const State& now) {
                    const std::shared_ptr<BudgetedRead> self = weak.lock();
                    if (self == nullptr) return;
-                   self->memory_ = memory;
-                   self->phase_ = Phase::kWriting;
+                   *granted = memory;
+                   self->waits_ = false;
                    now.blocked_reads.Resume(self->id_);
                  });
                });

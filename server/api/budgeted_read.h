@@ -1,5 +1,7 @@
 // BudgetedRead: a read that measures its response, waits for that much memory, and then writes it.
 //
+// A sorted range first waits for the memory to sort, since its size may depend on the order.
+//
 // It runs in the ReadQueue. While it waits for memory or for its client, it is in BlockedReads.
 //
 // Ownership: belongs to one of those two. The subclass keeps the call alive.
@@ -39,7 +41,8 @@ class BudgetedRead : public std::enable_shared_from_this<BudgetedRead> {
   };
   enum class Progress : std::uint8_t { kMore, kBlocked, kDone };
 
-  // Both take one step. Measure returns nullopt until it has finished.
+  // Each takes one step. The first two return nullopt until they have finished.
+  virtual Result<std::optional<std::size_t>> MeasureSort(mvcc::ReadBudget& slice) = 0;
   virtual Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) = 0;
   virtual Result<Progress> Write(mvcc::ReadBudget& slice) = 0;
   virtual void Fail(Error error) = 0;
@@ -53,14 +56,16 @@ class BudgetedRead : public std::enable_shared_from_this<BudgetedRead> {
  private:
   bool Step(mvcc::ReadBudget& slice);
   Result<Progress> Advance(mvcc::ReadBudget& slice);
-  Status Reserve(const Need& need);
+  Status Reserve(budget::Pool& pool, std::size_t cost, budget::ReservationPtr& place);
 
   const State& state_;
   const rpc::Call& origin_;
   const budget::Flow flow_;
   const BlockedReads::Id id_;
-  enum class Phase : std::uint8_t { kMeasuring, kWaiting, kWriting };
-  Phase phase_ = Phase::kMeasuring;
+  enum class Phase : std::uint8_t { kMeasuringSort, kMeasuring, kWriting };
+  Phase phase_ = Phase::kMeasuringSort;
+  bool waits_ = false;  // for memory
+  budget::ReservationPtr sort_memory_;
   budget::ReservationPtr memory_;
 };
 

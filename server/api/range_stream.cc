@@ -72,6 +72,11 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
           task_(std::move(task)) {}
 
    private:
+    Result<std::optional<std::size_t>> MeasureSort(mvcc::ReadBudget& slice) override {
+      if (!TRY(task_->MeasureSort(slice))) return std::optional<std::size_t>();
+      return std::optional(task_->sort_bytes());
+    }
+
     Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
       if (!TRY(task_->Measure(slice))) return std::optional<Need>();
       return std::optional(Need{.bytes = task_->bytes()});

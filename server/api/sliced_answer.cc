@@ -71,6 +71,11 @@ class SlicedAnswer final : public BudgetedRead {
   }
 
  private:
+  Result<std::optional<std::size_t>> MeasureSort(mvcc::ReadBudget& slice) override {
+    if (!TRY(task_->MeasureSort(slice))) return std::optional<std::size_t>();
+    return std::optional(response_.sort_bytes());
+  }
+
   Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
     if (!TRY(task_->Measure(slice))) return std::optional<Need>();
     std::size_t bytes = response_.size();

@@ -108,6 +108,7 @@ void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
 }
 
 void ClientApi::RegisterGateway(listeners::Ports& ports, gateway::Options options) {
+  options.request_pool = context_.memory.requests;
   options.certificates_name_users = [this] {
     return context_.limits.client_cert_auth && context_.tokens->enabled();
   };

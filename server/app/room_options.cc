@@ -181,6 +181,7 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
   ports.rpc = RpcOptions(options);
   ports.rpc.request_pool = budget.clients.requests;
   ports.rpc.answers_bytes_max = budget.clients.unreserved_response_bytes_max;
+  ports.rpc.open_call_bytes_max = budget.clients.open_call_bytes_max;
   ports.cors = options.cors;
   ports.hosts = options.host_whitelist;
   return ports;

@@ -20,9 +20,19 @@ ReadTxnTask::ReadTxnTask(etcdserverpb::TxnRequest request, mvcc::Store& store,
   response_.SetHeader(header);
 }
 
-Result<bool> ReadTxnTask::Measure(mvcc::ReadBudget& budget) {
+Result<bool> ReadTxnTask::Describe(mvcc::ReadBudget& budget) {
   if (!TRY(path_.Step(budget))) return false;
   if (!std::exchange(described_, true)) TRY(DescribeReadTxn(path_, store_, response_));
+  return true;
+}
+
+Result<bool> ReadTxnTask::MeasureSort(mvcc::ReadBudget& budget) {
+  if (!TRY(Describe(budget))) return false;
+  return response_.MeasureSort(budget);
+}
+
+Result<bool> ReadTxnTask::Measure(mvcc::ReadBudget& budget) {
+  if (!TRY(Describe(budget))) return false;
   return response_.Measure(budget);
 }
 

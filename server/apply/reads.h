@@ -28,11 +28,14 @@ class ReadTxnTask {
   ReadTxnTask(etcdserverpb::TxnRequest request, mvcc::Store& store, std::string_view header);
 
   // As in ResponseTask.
+  Result<bool> MeasureSort(mvcc::ReadBudget& budget);
   Result<bool> Measure(mvcc::ReadBudget& budget);
   Result<bool> Step(mvcc::ReadBudget& budget);
   ResponseTask& response() { return response_; }
 
  private:
+  Result<bool> Describe(mvcc::ReadBudget& budget);
+
   const etcdserverpb::TxnRequest request_;
   mvcc::Store& store_;
   const mvcc::ReadPin pin_;

@@ -83,6 +83,17 @@ std::unique_ptr<ByteSource> ResponseTask::TakePart() {
   return part;
 }
 
+Result<bool> ResponseTask::MeasureSort(mvcc::ReadBudget& budget) {
+  for (; next_ < items_.size(); ++next_) {
+    const Item& item = items_[next_];
+    if (item.kind != Kind::kRange) continue;
+    if (!TRY(item.range->MeasureSort(budget))) return false;
+    sort_bytes_ += item.range->sort_bytes();
+  }
+  next_ = 0;
+  return true;
+}
+
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
   if (measured_) return true;
   for (; next_ < items_.size(); ++next_) {

@@ -52,6 +52,9 @@ class ResponseTask {
 
   // REQUIRES: called once, before the first Step.
   void SetHeader(std::string_view header);
+  // As in mvcc::RangeTask, for all ranges.
+  Result<bool> MeasureSort(mvcc::ReadBudget& budget);
+  std::size_t sort_bytes() const { return sort_bytes_; }
   // The first part of Step, which allocates nothing for the response. Returns true when size() and
   // in_parts() are known.
   Result<bool> Measure(mvcc::ReadBudget& budget);
@@ -103,6 +106,7 @@ class ResponseTask {
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;         // the item that is being measured or written
   std::size_t size_ = 0;
+  std::size_t sort_bytes_ = 0;
   bool allows_parts_ = false;
   bool in_parts_ = false;        // then the measured sizes are final
   std::size_t taken_bytes_ = 0;  // before out_

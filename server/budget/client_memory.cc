@@ -27,20 +27,23 @@ ClientMemory::ClientMemory(std::optional<std::uint64_t> memory_limit_bytes)
       delayed_writes(MakePool(memory_limit_bytes, 16)),
       small_reads(MakePool(memory_limit_bytes, 64)),
       large_reads(MakePool(memory_limit_bytes, 8)),
+      sorts(MakePool(memory_limit_bytes, 32)),
       watch_events(MakePool(memory_limit_bytes, 16)),
       watch_backlog(MakePool(memory_limit_bytes, 32)),
       waiting_write_bytes_max(PlannedBytes(memory_limit_bytes) / 8),
       response_bytes_max(memory_limit_bytes.value_or(SIZE_MAX) / 2),
       unreserved_response_bytes_max(PlannedBytes(memory_limit_bytes) / 4),
+      open_call_bytes_max(PlannedBytes(memory_limit_bytes) / 6),
       watch_round_bytes(std::min(PlannedBytes(memory_limit_bytes) / 512, 4 * kMebibyte)) {}
 
-std::array<std::pair<const char*, Pool*>, 8> ClientMemory::pools() const {
+std::array<std::pair<const char*, Pool*>, 9> ClientMemory::pools() const {
   return {{{"requests", requests.get()},
            {"small_writes", small_writes.get()},
            {"large_writes", large_writes.get()},
            {"delayed_writes", delayed_writes.get()},
            {"small_reads", small_reads.get()},
            {"large_reads", large_reads.get()},
+           {"sorts", sorts.get()},
            {"watch_events", watch_events.get()},
            {"watch_backlog", watch_backlog.get()}}};
 }

@@ -26,7 +26,7 @@ struct ClientMemory {
   explicit ClientMemory(std::optional<std::uint64_t> memory_limit_bytes = std::nullopt);
 
   // With their names in the metrics.
-  std::array<std::pair<const char*, Pool*>, 8> pools() const;
+  std::array<std::pair<const char*, Pool*>, 9> pools() const;
 
   std::shared_ptr<Pool> requests;      // large ones, from their first byte to the end of the call
   std::shared_ptr<Pool> small_writes;  // from the proposal until it is applied
@@ -34,12 +34,14 @@ struct ClientMemory {
   std::shared_ptr<Pool> delayed_writes;  // by a quota; nothing waits for this pool
   std::shared_ptr<Pool> small_reads;     // from the first value read to the last byte sent
   std::shared_ptr<Pool> large_reads;
+  std::shared_ptr<Pool> sorts;          // the rows of sorted ranges; reserved before the response
   std::shared_ptr<Pool> watch_events;   // a large response for a stream that has read the last one
   std::shared_ptr<Pool> watch_backlog;  // further responses; nothing waits for this pool
 
   std::size_t waiting_write_bytes_max;        // of one flow in one pool
   std::size_t response_bytes_max;             // of a response that must be in memory as a whole
   std::size_t unreserved_response_bytes_max;  // of all unread responses that are in no pool
+  std::size_t open_call_bytes_max;            // see rpc/open_calls.h
   std::size_t watch_round_bytes;              // of history in one response, plus one revision
 };
 

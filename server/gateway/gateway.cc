@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "foundation/http/websocket.h"
+#include "server/gateway/budgeted_body.h"
 #include "server/gateway/error_response.h"
 #include "server/gateway/json_values.h"
 #include "server/gateway/routes.h"
@@ -96,16 +97,19 @@ class Gateway {
                             {.json_bytes_max = json_bytes_max, .message_bytes_max = bytes_max});
     }
     const ExchangePtr exchange = start.exchange;
-    exchange->ReadBody(json_bytes_max, [start = std::move(start), &method,
-                                        bytes_max](const Result<std::string>& body) {
-      auto message = body.ok() ? OnlyMessage(*body, *start.route, bytes_max) : body;
-      if (!message.ok()) return start.exchange->Respond(ErrorResponse(message.error()));
-      if (method.unary) {
-        CallUnary(start, method.unary, std::move(*message));
-      } else {
-        CallServerStream(start, method.streaming, std::move(*message));
-      }
-    });
+    ReadBudgetedBody(
+        exchange, json_bytes_max, options_.request_pool.get(),
+        [start = std::move(start), &method, bytes_max](
+            const Result<std::string>& body, const budget::ReservationPtr& memory) mutable {
+          if (method.unary && !method.endless) start.request_memory = memory;
+          auto message = body.ok() ? OnlyMessage(*body, *start.route, bytes_max) : body;
+          if (!message.ok()) return start.exchange->Respond(ErrorResponse(message.error()));
+          if (method.unary) {
+            CallUnary(start, method.unary, std::move(*message));
+          } else {
+            CallServerStream(start, method.streaming, std::move(*message));
+          }
+        });
   }
 
   const rpc::Router& methods_;

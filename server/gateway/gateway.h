@@ -25,7 +25,8 @@ struct Options {
   // Limit for a request in protobuf's encoding, as rpc::ServerOptions has it. Its JSON may be eight
   // times as long.
   std::size_t message_bytes_max = 1572864 + 512 * 1024;
-  bool time_calls = false;  // see rpc::ServerOptions
+  bool time_calls = false;                       // see rpc::ServerOptions
+  std::shared_ptr<budget::Pool> request_pool{};  // likewise
   // Whether client certificates identify the user of a gRPC call. The gateway ignores the common
   // name, so it rejects such clients, which would not get the permissions that they expect. Called
   // on any thread.

@@ -35,6 +35,7 @@ struct CallStart {
   rpc::MethodCounters* counters;  // of its method
   bool timed;                     // whether to record its duration
   Deadline deadline;
+  budget::ReservationPtr request_memory{};
 };
 
 class HttpCall : public std::enable_shared_from_this<HttpCall> {

@@ -1,5 +1,6 @@
 #include "server/mvcc/range_task.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,8 @@ constexpr std::size_t kPageRowOverhead = 64;  // at most, beyond key and value
 constexpr std::size_t kUnknownRowBytes = 34;
 // The rows of a larger answer would push much of what is in use out of the record cache.
 constexpr std::size_t kCachedAnswerBytesMax = std::size_t{256} << 10U;
+constexpr std::size_t kSortedRowBytes = 48;  // and as much again for the copy of a value
+constexpr std::int64_t kUnmeasuredSortRowsMax = 256;
 
 // Rows are found in ascending key order, so only that order needs no sorting. Without an order, a
 // target other than the key means ascending.
@@ -58,6 +61,26 @@ RangeAnswer RangeTask::Take() {
 Status RangeTask::CheckSize(std::size_t bytes) const {
   if (bytes <= query_.bytes_max) return {};
   return AnswerTooLarge(bytes, query_.bytes_max);
+}
+
+Result<bool> RangeTask::MeasureSort(ReadBudget& budget) {
+  const bool by_value = query_.target == RangeQuery::Target::kValue;
+  if (!ranking_ || (!by_value && query_.limit > 0 && query_.limit <= kUnmeasuredSortRowsMax))
+    return true;
+  const auto add = [&](const KeyState& key) -> Result<bool> {
+    const std::size_t bytes =
+        kSortedRowBytes + (by_value ? kSortedRowBytes + key.stamp.value_bytes() : 0);
+    sort_bytes_ += bytes;
+    sort_row_bytes_max_ = std::max(sort_row_bytes_max_, bytes);
+    return true;
+  };
+  if (!TRY(scan_.Step(budget, add))) return false;
+  scan_.Restart();
+  if (query_.limit > 0 && query_.limit < INT32_MAX) {
+    sort_bytes_ =
+        std::min(sort_bytes_, sort_row_bytes_max_ * static_cast<std::size_t>(query_.limit));
+  }
+  return true;
 }
 
 Result<bool> RangeTask::Measure(ReadBudget& budget) {

@@ -48,6 +48,10 @@ class RangeTask {
   // REQUIRES: the last Step returned true.
   RangeAnswer Take();
 
+  // An optional first step, from the index alone. Returns true when sort_bytes() is known: about
+  // the most memory that sorting takes. It is 0 for a range that sorts little or nothing.
+  Result<bool> MeasureSort(ReadBudget& budget);
+  std::size_t sort_bytes() const { return sort_bytes_; }
   // Returns true when the size of the answer is known, and in every later call.
   Result<bool> Measure(ReadBudget& budget);
   // The size of the answer's body. A row may need a few bytes more if the index lacks its counters
@@ -92,6 +96,8 @@ class RangeTask {
   std::int64_t written_ = 0;    // rows
   std::size_t bytes_ = 0;       // of the body
   std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
+  std::size_t sort_bytes_ = 0;
+  std::size_t sort_row_bytes_max_ = 0;
   RangeAnswer answer_;
 };
 

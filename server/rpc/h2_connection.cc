@@ -161,6 +161,7 @@ void H2Connection::Begin(std::string_view already_read) {
                           settings.size() - (unlimited ? 1 : 0));
   nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, 0, kConnectionWindow);
   if (keepalive_.enabled()) ArmKeepalive(options_.keepalive_interval);
+  context_->open_calls.Add(this);
   transport_->Start(this);
   if (!already_read.empty()) {
     OnData(already_read);
@@ -200,6 +201,7 @@ void H2Connection::OnClosed(const Error&) {
   bdp_ping_timer_.Cancel();
   output_timer_.Cancel();
   while (!streams_.empty()) CloseStream(*streams_.first());
+  context_->open_calls.Remove(this);
   if (const auto closed = std::exchange(closed_, nullptr)) closed();
 }
 
@@ -266,12 +268,14 @@ void H2Connection::OpenStream(std::int32_t id) {
   nghttp2_session_set_stream_user_data(session_, id, stream.get());
   streams_.Add(std::move(stream));
   ++counters_->streams_open;
+  context_->open_calls.CallOpened();
 }
 
 void H2Connection::CloseStream(H2Stream& stream) {
   const std::shared_ptr<H2Stream> self = streams_.Remove(stream);
   nghttp2_session_set_stream_user_data(session_, stream.id(), nullptr);
   --counters_->streams_open;
+  context_->open_calls.CallClosed();
   self->Closed();
 }
 

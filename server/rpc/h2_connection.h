@@ -81,6 +81,7 @@ class H2Connection final : public net::ConnectionHandler,
   bool FailedForOutput();
   void NotifyWhenSent(std::shared_ptr<H2Stream> stream);
 
+  std::size_t UnreservedBytes() const;  // of all its streams
   const UnreadOutput& output() const { return output_; }
   const ServerOptions& options() const { return options_; }
   const Router& router() const { return *router_; }

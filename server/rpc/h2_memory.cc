@@ -1,4 +1,5 @@
-// The part of H2Stream that reserves and holds memory.
+// The parts of H2Stream and H2Connection that reserve, hold and count memory.
+#include <algorithm>
 #include <functional>
 
 #include "foundation/base/log_rate_limiter.h"
@@ -48,6 +49,21 @@ void H2Stream::Hold(budget::ReservationPtr memory) {
   } else if (answer_.queue.bytes() > 0) {
     held().Add(std::move(memory), sent_bytes_ + answer_.queue.bytes());
   }
+}
+
+// A larger response is in a pool, or in the AnswerBudget.
+std::size_t H2Stream::UnreservedBytes() const {
+  constexpr std::size_t kCallBytes = 4096;  // this stream, nghttp2's, and the handler's state
+  const bool is_reserved = request_memory_ == RequestMemory::kGranted && held_ != nullptr;
+  const std::size_t request = is_reserved ? 0 : messages_.size() + 2 * request_bytes_;
+  return kCallBytes + request + std::min<std::size_t>(answer_.queue.bytes(), kStreamWindowBytes);
+}
+
+std::size_t H2Connection::UnreservedBytes() const {
+  std::size_t bytes = 0;
+  for (const H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next)
+    bytes += stream->UnreservedBytes();
+  return bytes;
 }
 
 HeldMemory& H2Stream::held() {

@@ -126,7 +126,8 @@ void H2Stream::Deliver(std::string message) {
 
 void H2Stream::HandleRequest() {
   method_served_->counters->received.fetch_add(1, std::memory_order_relaxed);
-  connection_->counters().received_bytes += request_->size();
+  request_bytes_ = request_->size();
+  connection_->counters().received_bytes += request_bytes_;
   count_.Start(*method_served_->counters, connection_->options().time_calls);
   method_served_->unary(MakeUnaryHandle(shared_from_this()));
 }

@@ -13,8 +13,7 @@
 //   CallDeadline, CallCount         how long the call may take, and how it ended
 //
 // Invariants: connection_ is null as soon as the stream is closed or evicted; from then on nothing
-// is
-//   sent, and no callback but OnCancel is called.
+//   is sent, and no callback but OnCancel is called.
 // Ownership: the connection holds the stream while it is open; a handle holds it as long as the
 //   handle exists.
 // Thread: Do, ClaimAnswer and the getters that call.h allows on any thread: any; the rest: the
@@ -70,6 +69,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   // Sends the part of a unary call's reply that begins at `offset`. The last part ends the call.
   void ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part);
   void Hold(budget::ReservationPtr memory);  // see Call::Hold
+  std::size_t UnreservedBytes() const;       // an estimate, for OpenCalls
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);
@@ -165,6 +165,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   CallCount count_;
   CallDeadline deadline_;
   Answer answer_;
+  std::size_t request_bytes_ = 0;  // another thread may be changing request_
   std::uint64_t sent_bytes_ = 0;
   RequestMemory request_memory_ = RequestMemory::kNone;
   std::unique_ptr<HeldMemory> held_;  // null for most calls

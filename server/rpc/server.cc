@@ -88,7 +88,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   std::shared_ptr<LoopContext> ContextOf(net::EventLoop& loop) {
     MutexLock lock(mutex);
     std::shared_ptr<LoopContext>& context = contexts[&loop];
-    if (context == nullptr) context = std::make_shared<LoopContext>(loop);
+    if (context == nullptr) context = std::make_shared<LoopContext>(loop, open_calls);
     context->shedding = shedding.load();
     return context;
   }
@@ -179,6 +179,8 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   const std::shared_ptr<const Router> router;
   const std::shared_ptr<ServerCounters> counters;
   const std::shared_ptr<AnswerBudget> budget;
+  const std::shared_ptr<OpenCalls::Totals> open_calls =
+      std::make_shared<OpenCalls::Totals>(options.open_call_bytes_max);
   Mutex mutex;
   Condition emptied;
   std::unordered_map<net::EventLoop*, std::shared_ptr<LoopContext>> contexts

@@ -52,6 +52,7 @@ struct ServerOptions {
   std::size_t answers_bytes_max = std::size_t{4} << 30;
   // Limit for incomplete request messages on one connection; above it the connection is closed.
   std::size_t input_bytes_max = 64 << 20;
+  std::size_t open_call_bytes_max = SIZE_MAX;  // of all connections; see OpenCalls
   // Large requests reserve their memory here before they are received. Null: none waits.
   std::shared_ptr<budget::Pool> request_pool;
   std::chrono::milliseconds stall_timeout = kStallTimeout;  // see HeldMemory
