@@ -40,7 +40,7 @@ Result<std::unique_ptr<etcdclient::Client>> Context::Etcd() const {
   std::vector<std::string> endpoints;
   for (const plan::Slot& slot : observed.slots) {
     const bool serves = slot.server && slot.server->leader.value != 0 && !slot.server->learner;
-    if (serves && slot.pod) endpoints.push_back(slot.pod->endpoint);
+    if (serves && slot.pod && !slot.unfit) endpoints.push_back(slot.pod->endpoint);
   }
   std::vector<std::string> outside;
   for (const plan::OutsideServer& server : observed.outside.servers) {

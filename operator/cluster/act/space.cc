@@ -1,5 +1,5 @@
-// Steps that reclaim space in a full database. operator/cluster/plan/rules/reclaim_space.cc decides
-// when to take them.
+// Steps that limit and reclaim space in the database.
+#include "foundation/base/prefix_quotas.h"
 #include "operator/cluster/act/steps.h"
 
 namespace quorate::op::act {
@@ -24,6 +24,19 @@ Status Do(const Context& context, const plan::DisarmSpaceAlarm&) {
     if (!disarmed.ok()) return Annotate(disarmed.error(), "disarm the alarm NOSPACE");
   }
   return {};
+}
+
+Status Do(const Context& context, const plan::SetQuotas& step) {
+  etcdserverpb::TxnRequest txn;
+  if (step.settings.empty()) {
+    txn.add_success()->mutable_request_delete_range()->set_key(kQuotasKey);
+  } else {
+    etcdserverpb::PutRequest& put = *txn.add_success()->mutable_request_put();
+    put.set_key(kQuotasKey);
+    put.set_value(step.settings);
+  }
+  const auto written = TRY(context.Etcd())->Txn(txn, context.Call());
+  return written.ok() ? Status() : Annotate(written.error(), "set the quotas");
 }
 
 }  // namespace quorate::op::act

@@ -62,5 +62,6 @@ Status Do(const Context& context, const plan::AllowDowngrade& step);
 // space.cc
 Status Do(const Context& context, const plan::CompactHistory& step);
 Status Do(const Context& context, const plan::DisarmSpaceAlarm& step);
+Status Do(const Context& context, const plan::SetQuotas& step);
 
 }  // namespace quorate::op::act

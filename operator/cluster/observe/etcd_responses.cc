@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "foundation/base/strings.h"
+
 namespace quorate::op::observe {
 namespace {
 
@@ -46,6 +48,10 @@ plan::ListedMember ListedMemberOf(const etcdserverpb::Member& member) {
   listed.client_urls.assign(member.clienturls().begin(), member.clienturls().end());
   listed.learner = member.islearner();
   return listed;
+}
+
+std::optional<UnfitReason> UnfitReasonOf(const Result<etcdserverpb::StatusResponse>& status) {
+  return FindUnfitTag(status.ok() ? strings::Join(status->errors(), " ") : status.error().message);
 }
 
 }  // namespace quorate::op::observe

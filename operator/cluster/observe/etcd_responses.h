@@ -4,6 +4,7 @@
 // Thread: pure functions.
 #pragma once
 
+#include "foundation/base/result.h"
 #include "foundation/etcdclient/client.h"
 #include "operator/cluster/plan/observed.h"
 
@@ -12,5 +13,9 @@ namespace quorate::op::observe {
 // All facts except those that only Quorate's server reports: version, log position and free space.
 plan::ServerFacts ServerFactsOf(const etcdserverpb::StatusResponse& status);
 plan::ListedMember ListedMemberOf(const etcdserverpb::Member& member);
+
+// A member whose loop is blocked, or that cannot log the operator in, gives its reason in the
+// error.
+std::optional<UnfitReason> UnfitReasonOf(const Result<etcdserverpb::StatusResponse>& status);
 
 }  // namespace quorate::op::observe

@@ -17,9 +17,11 @@
 #include "operator/cluster/observe/identity.h"
 #include "operator/cluster/observe/member_nodes.h"
 #include "operator/cluster/observe/planned_backup.h"
+#include "operator/cluster/observe/quota_usage.h"
 #include "operator/cluster/observe/restore_source.h"
 #include "operator/cluster/observe/server_facts.h"
 #include "operator/cluster/observe/volume_node.h"
+#include "operator/cluster/plan/quotas.h"
 #include "operator/kube/api_error.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
@@ -356,6 +358,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   for (plan::Slot& slot : observed.slots) {
     if (!slot.pod || slot.pod->endpoint.empty()) continue;
     const auto& status = answers[next++];
+    slot.unfit = UnfitReasonOf(status);
     if (!status.ok()) {
       if (model::UsesTls(desired.cluster) && etcdclient::IsHandshakeFailure(status.error())) {
         slot.tls_error = status.error().message;
@@ -365,7 +368,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
     }
     slot.server = ServerFactsOf(*status);
     if (slot.pod->server == api::ServerKind::kEtcd) AddEtcdFacts(*status, *slot.pod, *slot.server);
-    if (slot.server->leader.value != 0 && !slot.server->learner) {
+    if (slot.server->leader.value != 0 && !slot.server->learner && !slot.unfit) {
       options.endpoint = slot.pod->endpoint;
     }
   }
@@ -388,6 +391,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   for (const etcdserverpb::Member& member : list->members()) {
     observed.members->push_back(ListedMemberOf(member));
   }
+  if (plan::ManagesQuotas(desired)) observed.quotas = ReadQuotas(*client, options);
   observed.auth_problem = authentication_.Observe(
       desired, *client, options, access->tls ? access->tls->certificate : "", reader,
       std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));

@@ -80,6 +80,7 @@ struct ActionText {
     return "compacting the history up to revision " + std::to_string(s.revision);
   }
   Text operator()(const DisarmSpaceAlarm&) const { return "disarming the alarm NOSPACE"; }
+  Text operator()(const SetQuotas&) const { return "setting the quotas"; }
   Text operator()(const Defragment& s) const { return "defragmenting " + s.slot; }
   Text operator()(const AllowDowngrade& s) const {
     return "enabling a downgrade to etcd " + s.version;

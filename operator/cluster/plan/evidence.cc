@@ -123,7 +123,10 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
                                : "its node " + pod->node + " has been unreachable for ") +
                 api::FormatDuration(view.now() - *WithoutNodeSince(member))};
   }
-  if (!pod->last_exit || pod->ready || member.server() != nullptr) return {};
+  if (const auto due = UnfitDue(view, member); due && *due <= view.now() && view.HasQuorum()) {
+    return {Cause::kUnfit, "it stayed unfit: " + UnfitExplanation(*member.slot->unfit)};
+  }
+  if (!pod->last_exit || pod->ready || member.server() != nullptr || member.slot->unfit) return {};
   const std::int32_t code = pod->last_exit->code;
   if (MeansDataIsUnusable(code)) {
     const bool unusable = static_cast<ExitCode>(code) == ExitCode::kDataUnusable;
@@ -157,6 +160,17 @@ std::optional<Time> NodeLossDue(const View& view, const MemberView& member) {
   return *since + std::chrono::ceil<std::chrono::seconds>(patience);
 }
 
+// Not from unhealthy_since: a member that returns after a long absence lags for a moment.
+std::optional<Time> UnfitDue(const View& view, const MemberView& member) {
+  if (member.slot == nullptr || !member.slot->unfit) return std::nullopt;
+  Time since = view.now();
+  for (const api::Condition& condition : member.slot->object.status.conditions) {
+    if (condition.type == kUnfitCondition) since = condition.last_transition.value_or(since);
+  }
+  if (member.slot->unfit == UnfitReason::kLagging) since += SnapshotTime(view);
+  return since + std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
+}
+
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   std::optional<Time> due;
   const auto consider = [&](Time time) {
@@ -166,6 +180,7 @@ std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   if (member.unhealthy_since)
     consider(*member.unhealthy_since + whole(view.spec().repair.grace_period));
   if (const auto lost = NodeLossDue(view, member)) consider(*lost);
+  if (const auto failed = UnfitDue(view, member)) consider(*failed);
   return due;
 }
 
@@ -189,6 +204,7 @@ std::string Symptom(const MemberView& member) {
   if (!member.slot->tls_error.empty()) {
     return "the operator's TLS handshake with it fails: " + member.slot->tls_error;
   }
+  if (member.slot->unfit) return "it is unfit: " + UnfitExplanation(*member.slot->unfit);
   if (member.server() == nullptr && pod->last_exit && !pod->ready) {
     return ExitText(*pod->last_exit);
   }

@@ -16,6 +16,9 @@
 
 namespace quorate::op::plan {
 
+// The condition of an EtcdMember that records since when the operator has seen it unfit.
+inline constexpr const char* kUnfitCondition = "Unfit";
+
 enum class Cause : std::uint8_t {
   kNone,
   kDataGone,    // its volume is gone
@@ -24,6 +27,7 @@ enum class Cause : std::uint8_t {
   kWrongData,   // its server reports that this data can never be used here
   kDataUnusable,  // its server cannot read the data; another version might
   kCrashes,       // a crash loop; the data may be intact
+  kUnfit,         // by its own verdict, for the whole grace period; the data may be intact
 };
 
 struct Evidence {
@@ -41,6 +45,8 @@ std::string FailureEvidence(const View& view, const MemberView& member);
 // Returns when the member's node, or all nodes in its volume's zone, will have been unreachable for
 // repair.nodeLossAfter; nullopt if they are reachable or never count as lost.
 std::optional<Time> NodeLossDue(const View& view, const MemberView& member);
+// Returns when an unfit member will count as failed; nullopt if it is not unfit.
+std::optional<Time> UnfitDue(const View& view, const MemberView& member);
 // Returns when FailureEvidence() may change just because time passes; nullopt if it will not.
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member);
 // Returns why the member is not healthy, as far as known; for a healthy member, its

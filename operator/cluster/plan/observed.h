@@ -15,11 +15,13 @@
 #include <vector>
 
 #include "foundation/base/ids.h"
+#include "foundation/base/unfit_reason.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_member.h"
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/cluster/plan/restore_facts.h"
+#include "operator/cluster/plan/space_facts.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
@@ -149,6 +151,7 @@ struct Slot {
   std::optional<ServerFacts> server;
   std::string tls_error{};     // why the operator's TLS handshake with it failed; "": it did not
   bool refuses_login = false;  // as a learner does, when the operator needs a password
+  std::optional<UnfitReason> unfit{};  // by its own verdict, which may come without other facts
 
   bool operator==(const Slot&) const = default;
 };
@@ -245,13 +248,6 @@ struct Refusal {
   bool operator==(const Refusal&) const = default;
 };
 
-struct DatabaseFacts {
-  std::int64_t percent_of_quota = 0;
-  std::string largest_prefixes;  // with their sizes, separated by commas; "": not known
-
-  bool operator==(const DatabaseFacts&) const = default;
-};
-
 struct Observed {
   std::vector<Slot> slots;
   std::optional<std::vector<ListedMember>> members;  // nullopt: no quorum answered
@@ -272,6 +268,7 @@ struct Observed {
   std::string auth_problem;  // sentence: why spec.auth.enabled is not in effect; "": it is
   FormerClients former_clients;
   std::optional<DatabaseFacts> database;  // only while it is nearly full
+  std::optional<QuotaFacts> quotas;       // only while the operator manages them
   std::optional<std::int32_t> budget;     // minAvailable of our PodDisruptionBudget; nullopt: none
   // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
   PlannedBackup update_backup;

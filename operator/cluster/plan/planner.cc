@@ -48,9 +48,10 @@ Verdict RepairRules(const View& view) {
 }
 
 // Planned changes need a healthy cluster. Members are updated before the size changes, so that new
-// ones need no restart. Placement is an optimization, and comes last.
+// ones need no restart. Placement is an optimization. Quotas come last, so that a write that fails
+// holds nothing up.
 Verdict ChangeRules(const View& view) {
-  return AskInOrder(view, {Encrypt, Roll, ScaleDown, ScaleUp, Move});
+  return AskInOrder(view, {Encrypt, Roll, ScaleDown, ScaleUp, Move, SyncQuotas});
 }
 
 // The members run on while the operator waits for a person, and would refuse each other once their

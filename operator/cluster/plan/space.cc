@@ -31,6 +31,7 @@ std::string FullVolumes(const View& view) {
   std::string full;
   for (const MemberView& member : view.members()) {
     if (member.server() == nullptr || member.volume() == nullptr) continue;
+    if (member.slot->unfit == UnfitReason::kDiskFull) continue;  // a majority has room
     const auto& free = member.server()->disk_free_bytes;
     if (free && *free < kFreeBytesMin) full += (full.empty() ? "" : ", ") + member.volume()->name;
   }

@@ -261,6 +261,10 @@ struct CompactHistory {
 struct DisarmSpaceAlarm {
   static constexpr std::string_view kName = "DisarmSpaceAlarm";
 };
+struct SetQuotas {
+  static constexpr std::string_view kName = "SetQuotas";
+  std::string settings;  // the value of kQuotasKey; empty: delete the key
+};
 // Gives the free pages of a member's store back. etcd's own server answers nobody meanwhile.
 struct Defragment {
   static constexpr std::string_view kName = "Defragment";
@@ -280,6 +284,6 @@ using Step =
                  CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
                  CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
                  SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AbortRestore,
-                 BindApproval>;
+                 BindApproval, SetQuotas>;
 
 }  // namespace quorate::op::plan

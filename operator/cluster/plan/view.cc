@@ -15,7 +15,7 @@ bool IsHealthy(const MemberView& member) {
   const bool answers = member.listed != nullptr && server != nullptr &&
                        server->id == member.listed->id && server->leader.value != 0;
   if (member.slot == nullptr) return answers;
-  return answers && member.pod() != nullptr && !member.pod()->terminating;
+  return answers && !member.slot->unfit && member.pod() != nullptr && !member.pod()->terminating;
 }
 
 const ServerFacts* AnswerFromOutside(const Observed& observed, MemberId id) {

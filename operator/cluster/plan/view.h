@@ -26,7 +26,7 @@ struct MemberView {
   const ListedMember* listed = nullptr;  // nullptr: not in the member list, or the list is unknown
   bool leaving = false;                  // spec.leave is set
   bool joined = false;   // is or was in the member list, so its volume may hold data
-  bool healthy = false;  // listed, answers, knows a leader
+  bool healthy = false;  // listed, answers, knows a leader, is not unfit
   bool leader = false;
   bool doomed = false;  // its claim is gone or being deleted, so its data will end with its pod
   // Created to take this one's place while it still runs (rules/succession.h); nullptr: none.

@@ -12,6 +12,7 @@
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/full_store.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/quotas.h"
 #include "operator/cluster/plan/rollback.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/status/conditions.h"
@@ -473,6 +474,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   status.fleet = observed.fleet.part;
   status.defaults = model::RecordedDefaults(cluster);
   status.full_store = plan::NextFullStore(view, plan, !outcome.error);
+  status.quotas = plan::NextQuotasStatus(view);
   status.growth = plan::NextGrowth(view);
   status.update = plan::NextUpdate(view);
   std::optional<CurrentOperation> operation = FindOperation(view, plan, task);

@@ -13,6 +13,7 @@
 #include "operator/cluster/plan/drain.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/quotas.h"
 #include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update.h"
@@ -217,6 +218,9 @@ void FindWriters(const View& view, std::vector<api::Violation>& refused) {
 void WarnOfIgnoredSettings(const View& view, Conditions& out) {
   std::vector<api::Violation> refused = api::ExtraArgsOf(view.spec()).refused;
   FindWriters(view, refused);
+  if (const auto quotas = plan::WantedQuotas(view); !quotas.ok()) {
+    refused.push_back({"spec.quotas", quotas.error().message, false});
+  }
   const auto more = api::MemberPodOverrides(view.spec().pod.spec).refused;
   refused.insert(refused.end(), more.begin(), more.end());
   const std::string& fleet = view.observed().fleet.part.problem;

@@ -3,6 +3,8 @@
 #include <charconv>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
+#include "foundation/base/unfit_reason.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/names.h"
 #include "operator/controllers/listing.h"
@@ -198,7 +200,7 @@ Result<TaskMembers> AskMembers(const TaskContext& context) {
         std::ranges::find(members.all, MemberId{answer.header().member_id()}, &TaskMember::id);
     if (member == members.all.end() || member->healthy) continue;
     member->endpoint = endpoints[i];
-    member->healthy = answer.leader() != 0;
+    member->healthy = answer.leader() != 0 && !FindUnfitTag(strings::Join(answer.errors(), " "));
     member->leads = answer.leader() == member->id.value;
     member->applied = LogIndex{answer.raftappliedindex()};
     member->revision = answer.header().revision();

@@ -563,6 +563,58 @@ spec:
                       additionalProperties:
                         type: string
                         maxLength: 1024
+                quotas:
+                  title: QuotasSpec
+                  type: object
+                  description: >-
+                    Limits the size of the keys below each first path segment, such as /tenant-a/, in a cluster that
+                    tenants share. Changes apply without a restart. Requires server Quorate 0.4 or later.
+                  properties:
+                    default:  # cpp: name=default_limit
+                      x-kubernetes-int-or-string: true
+                      anyOf:
+                        - type: integer
+                        - type: string
+                      description: The limit of each prefix that is not listed, such as 400Mi. Unset or 0 means none.
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: >-
+                            quantity(string(self)).compareTo(quantity('0')) == 0
+                            || quantity(string(self)).compareTo(quantity('1k')) >= 0
+                          message: quotas.default must be 0, or at least 1k; write megabytes as 400M
+                    prefixes:
+                      type: array
+                      description: Prefixes with a limit of their own.
+                      maxItems: 1000
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - prefix
+                      items:
+                        title: PrefixQuota
+                        type: object
+                        required:
+                          - prefix
+                          - limit
+                        properties:
+                          prefix:
+                            type: string
+                            description: One path segment that ends with a slash, such as /tenant-a/ or jobs/.
+                            pattern: ^/?[^/]+/$
+                            maxLength: 256
+                          limit:
+                            x-kubernetes-int-or-string: true
+                            anyOf:
+                              - type: integer
+                              - type: string
+                            description: The size that its live keys may reach, such as 2Gi. 0 means no limit.
+                            pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: >-
+                                  quantity(string(self)).compareTo(quantity('0')) == 0
+                                  || quantity(string(self)).compareTo(quantity('1k')) >= 0
+                                message: a limit in quotas.prefixes must be 0, or at least 1k; write megabytes as 400M
                 resources:
                   title: ResourcesSpec
                   type: object
@@ -2101,6 +2153,32 @@ spec:
                       description: >-
                         Whether the archive is keeping up with the cluster. The times and the revision of the archive in
                         this status are then refreshed only every ten minutes.
+                quotas:  # cpp: optional
+                  title: QuotasStatus
+                  type: object
+                  description: The usage of spec.quotas. Unset if the operator manages no quotas.
+                  properties:
+                    fullest:
+                      type: array
+                      description: The ten prefixes that are closest to their limits, the fullest first.
+                      maxItems: 10
+                      x-kubernetes-list-type: atomic
+                      items:
+                        title: PrefixQuotaStatus
+                        type: object
+                        properties:
+                          prefix:
+                            type: string
+                            description: The first path segment.
+                            maxLength: 1024
+                          limit:
+                            type: string
+                            description: Its quota, as a quantity.
+                            maxLength: 32
+                          usedPercent:
+                            type: integer
+                            format: int64
+                            description: The size of its live keys, as a percentage of the limit.
                 fullStore:
                   title: FullStoreStatus
                   type: object

@@ -36,6 +36,7 @@ bool IsLost(const MemberView& member, Cause cause) {
              pod->last_exit->code == static_cast<std::int32_t>(ExitCode::kRemoved);
     case Cause::kNodeSilent:
     case Cause::kCrashes:
+    case Cause::kUnfit:
       break;
   }
   return false;

@@ -124,6 +124,10 @@ std::string RecoveryOrReplacement(const View& view, const MemberView& member) {
     return "the member to recover; otherwise it is replaced at " + api::FormatTime(*due) +
            " (spec.repair.nodeLossAfter)";
   }
+  if (const auto due = UnfitDue(view, member)) {
+    return "the member to recover; otherwise it is replaced at " + api::FormatTime(*due) +
+           " (spec.repair.gracePeriod)";
+  }
   const bool node_is_away = (member.pod() && member.pod()->node_silent_since) ||
                             (member.volume() && member.volume()->no_usable_node);
   if (node_is_away && member.volume()) {

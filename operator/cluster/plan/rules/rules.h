@@ -47,6 +47,7 @@ Verdict Roll(const View& view);
 Verdict ScaleDown(const View& view);
 Verdict ScaleUp(const View& view);
 Verdict Move(const View& view);
+Verdict SyncQuotas(const View& view);
 Verdict Nothing(const View& view);
 
 }  // namespace quorate::op::plan

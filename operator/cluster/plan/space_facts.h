@@ -1,0 +1,29 @@
+// SpaceFacts: what fills a cluster's database, and its quotas by key prefix.
+//
+// Thread: values.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "operator/api/etcd_cluster.h"
+
+namespace quorate::op::plan {
+
+struct DatabaseFacts {
+  std::int64_t percent_of_quota = 0;
+  std::string largest_prefixes;  // with their sizes, separated by commas; "": not known
+
+  bool operator==(const DatabaseFacts&) const = default;
+};
+
+struct QuotaFacts {
+  bool supported = true;
+  std::string settings{};  // in force, as FormatQuotas writes them
+  std::vector<api::PrefixQuotaStatus> fullest{};
+
+  bool operator==(const QuotaFacts&) const = default;
+};
+
+}  // namespace quorate::op::plan
