@@ -36,9 +36,13 @@ extern char** environ;  // NOLINT: POSIX's name
 // and each page of a large list would pay for its page faults again. Below this threshold, a block
 // is returned when it has not been reused for ten seconds. Only a thread of jemalloc's own does
 // that on an idle member too.
+//
+// By default it also cuts no small block from a free one that is 64 times as large, and takes new
+// memory instead. Each sort of 100 MB of values would then add 100 MB for those ten seconds.
 extern "C" {
 const char* malloc_conf =  // NOLINT: jemalloc's name and type
-    "oversize_threshold:134217728,background_thread:true,max_background_threads:1";
+    "oversize_threshold:134217728,background_thread:true,max_background_threads:1,"
+    "lg_extent_max_active_fit:64";
 }
 
 namespace quorate {

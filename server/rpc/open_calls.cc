@@ -11,7 +11,7 @@
 namespace quorate::server::rpc {
 namespace {
 
-constexpr auto kOpenCallsCheck = std::chrono::milliseconds(50);
+constexpr auto kOpenCallsCheck = std::chrono::milliseconds(20);
 
 }  // namespace
 
