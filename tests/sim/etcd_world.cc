@@ -437,6 +437,20 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
     for (const auto& [id, member] : cluster.members) Describe(member, *out.add_members());
     return {};
   }
+  return ServeDatabase(cluster, method, request, response);
+}
+
+Status EtcdWorld::ServeDatabase(Cluster& cluster, const Method& method, const MessageLite& request,
+                                MessageLite& response) {
+  const std::string path = method.path;
+  if (path == etcdclient::kQuotas.path) {
+    As<quoratepb::QuotasResponse>(response).set_settings(quotas);
+    return {};
+  }
+  if (path == etcdclient::kTxn.path) {
+    quotas = As<etcdserverpb::TxnRequest>(request).success(0).request_put().value();
+    return {};
+  }
   if (path == etcdclient::kAlarm.path) {
     return ChangeAlarm(As<etcdserverpb::AlarmRequest>(request),
                        As<etcdserverpb::AlarmResponse>(response));

@@ -48,6 +48,7 @@ class EtcdWorld final : public EtcdServers {
   }
 
   int percent_of_quota = 0;          // that the prefix /jobs/ takes
+  std::string quotas;                // the value of the key quorate.quotas
   std::string broken_version;        // its servers end at once
   std::uint32_t content_hash = 815;  // of the keys that every member has (base/restored_hash.h)
 
@@ -109,6 +110,9 @@ class EtcdWorld final : public EtcdServers {
   Status Serve(const std::string& user, const etcdclient::Method& method,
                const google::protobuf::MessageLite& request,
                google::protobuf::MessageLite& response, const std::vector<std::string>& endpoints);
+  Status ServeDatabase(Cluster& cluster, const etcdclient::Method& method,
+                       const google::protobuf::MessageLite& request,
+                       google::protobuf::MessageLite& response);
   Status ChangeAlarm(const etcdserverpb::AlarmRequest& request,
                      etcdserverpb::AlarmResponse& response);
   Status Change(Cluster& cluster, const etcdclient::Method& method,

@@ -100,6 +100,10 @@ void AppendClusterCases(std::vector<Violations>& out) {
           OfCluster([](ClusterSpec& s) { s.config.election_timeout = seconds(51); }),
           OfCluster([](ClusterSpec& s) { s.config.election_timeout = Duration(499); }),
           OfCluster([](ClusterSpec& s) { s.config.max_request_bytes = {"11Mi"}; }),
+          OfCluster([](ClusterSpec& s) { s.quotas.emplace().default_limit = {"400m"}; }),
+          OfCluster([](ClusterSpec& s) {
+            s.quotas.emplace().prefixes.push_back({"/a/", {"400"}});
+          }),
           OfCluster([](ClusterSpec& s) {
             s.config.auto_compaction = {CompactionMode::kRevision, "1h"};
           }),

@@ -136,6 +136,24 @@ TEST_F(ClientMemoryTest, FourListsRunAtThePaceOfTheirClientsAndAGetPassesTheOthe
   EXPECT_TRUE(member_.context.store->idle());
 }
 
+TEST_F(ClientMemoryTest, ARangeThatIsSortedByValueWaitsForTheMemoryOfItsValues) {
+  Fill(1);
+  auto other_sort = memory_.sorts->TryReserve(0, SIZE_MAX);
+  etcdserverpb::RangeRequest request;
+  request.set_key("k");
+  request.set_range_end("l");
+  request.set_keys_only(true);
+  request.set_sort_target(etcdserverpb::RangeRequest::VALUE);
+  const auto call =
+      CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
+  member_.node.Run();
+  EXPECT_FALSE(call->reply || call->refusal);
+  other_sort.reset();
+  member_.node.Run();
+  EXPECT_TRUE(call->reply);
+  EXPECT_EQ(memory_.sorts->usage().reserved_bytes, 0U);
+}
+
 TEST_F(ClientMemoryTest, AGetWaitsUntilEarlierResponsesHaveBeenRead) {
   Fill(1);
   const auto first = Range("k0", "");

@@ -63,6 +63,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   }
   // Drops the posted tasks, as a node that stops does.
   void Stop() { posted_.clear(); }
+  sim::Clock& clock() { return clock_; }
   const watch::Hub& hub() const { return hub_; }
   void SetClusterVersion(membership::Version version) { cluster_.SetVersion(version, batch_); }
   void AddMember(std::uint64_t id) {

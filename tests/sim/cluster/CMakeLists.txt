@@ -2,10 +2,10 @@
 set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node guard statemachine)
 list(TRANSFORM libraries APPEND _sim)
 quorate_test_library(simulator
-  SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc cluster.cc injector.cc
+  SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc cluster.cc fitness_monitors.cc injector.cc
     member.cc member_memory.cc member_network.cc member_services.cc
     network.cc oracle.cc plan.cc run.cc watchers.cc
-  USES test_support proto ${libraries} sim test_check)
+  USES test_support proto fitness ${libraries} sim test_check)
 
 # Real members in the pods of the simulated Kubernetes. A program links either a library or its simulated variant, and these
 # come together with the operator and all libraries that ship; so the fault injection points are off here.
@@ -17,6 +17,6 @@ add_executable(quorate-sim main.cc)
 target_link_libraries(quorate-sim PRIVATE quorate::simulator quorate::options vendor::mimalloc)
 
 quorate_test(sim_site SOURCES site_test.cc USES raft_sim LABELS unit sim)
-quorate_test(cluster_sim APART SOURCES sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
+quorate_test(cluster_sim APART SOURCES fitness_test.cc sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
   EXTENDED "SimTest.FreshSeeds*")
 quorate_short_test(cluster_sim quorate-sim ARGUMENTS --seeds 1-50 LABELS sim)

@@ -79,6 +79,7 @@ std::optional<std::string> Cluster::Run() {
   }
   clients_->Start();
   admin_->Start();
+  fitness_.Run();
   world_.RunUntil(plan_.faults_until);
   if (world_.violation()) return world_.violation();
   Heal();
@@ -91,6 +92,7 @@ std::optional<std::string> Cluster::Run() {
   }
   if (!world_.violation() && Converged()) {
     AwaitEndsOfLeases();
+    AwaitFitness();
   } else if (!world_.violation() && !BeyondRepair()) {
     world_.Fail("liveness: " + WhyNotConverged());
   }
@@ -217,6 +219,21 @@ void Cluster::AwaitEndsOfLeases() {
     world_.RunUntil(world_.now() + kLook);
   }
   if (!world_.violation()) world_.Fail("lease: leases do not expire; " + open);
+}
+
+// A member that was removed without learning of it is right to stay unfit.
+void Cluster::AwaitFitness() {
+  const auto is_unfit = [this](const Member* member) {
+    Member* leader = Leader();
+    return fitness_.VerdictOf(*member).unfit &&
+           (leader == nullptr ||
+            leader->machine().cluster().roster()->Find(member->id()) != nullptr);
+  };
+  const Time end = world_.now() + plan_.election * kRecoveryWithRepair;
+  while (!world_.violation() && std::ranges::any_of(Present(), is_unfit)) {
+    if (world_.now() >= end) world_.Fail("fitness: a member stays unfit in a healed cluster");
+    world_.RunUntil(world_.now() + kLook);
+  }
 }
 
 // A fault takes the data of one member at most, and only where three or more vote. Two things may

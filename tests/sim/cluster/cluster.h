@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "tests/sim/cluster/checks.h"
+#include "tests/sim/cluster/fitness_monitors.h"
 #include "tests/sim/cluster/member.h"
 #include "tests/sim/cluster/network.h"
 #include "tests/sim/cluster/oracle.h"
@@ -66,6 +67,7 @@ class Cluster {
   Checks& checks() { return checks_; }
   Oracle& oracle() { return oracle_; }
   Network& network() { return network_; }
+  FitnessMonitors& fitness() { return fitness_; }
   Counts& counts() { return counts_; }
   Clients& clients() { return *clients_; }
   bool healing() const { return healing_; }
@@ -90,6 +92,7 @@ class Cluster {
   void Found();
   void Heal();
   void AwaitEndsOfLeases();
+  void AwaitFitness();
   bool BeyondRepair();
 
   const Plan plan_;
@@ -98,6 +101,7 @@ class Cluster {
   Checks checks_;
   Oracle oracle_;
   Network network_;
+  FitnessMonitors fitness_{*this};
   Counts counts_;
   int names_ = 0;
   bool healing_ = false;

@@ -65,6 +65,15 @@ void Injector::Begin(const Fault& fault, Admin& admin) {
     cluster_.oracle().Bend(choice, chance);
     return Undo(fault.lasts, [this, choice] { cluster_.oracle().Bend(choice, 0); });
   }
+  if (fault.kind == FaultKind::kFalseUnfit) {
+    std::uint64_t bits = fault.value;
+    for (const Member* member : cluster_.Present()) {
+      if (bits % 4 == 0)
+        cluster_.fitness().Mislead(member->id(), cluster_.world().now() + fault.lasts);
+      bits /= 4;
+    }
+    return;
+  }
   if (fault.kind == FaultKind::kTwoToOne) return TwoToOne(fault, admin);
   Member* member = cluster_.Pick(fault.a);
   if (member == nullptr) return;

@@ -67,7 +67,8 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {"loss",
                                                               "compact",
                                                               "no-space-alarm",
                                                               "bend",
-                                                              "two-to-one"};
+                                                              "two-to-one",
+                                                              "false-unfit"};
 
 // How often a kind comes, against the others, where a seed uses it.
 std::uint64_t WeightOf(FaultKind kind) {
@@ -147,15 +148,15 @@ void DrawOptions(Plan& plan, const PlanOptions& options, Prng& random) {
   plan.compaction_rows = random.Chance(400) ? 1 + random.Below(5) : 1000;
 }
 
-// In every other run of two voters, a few.
-void AddTwoToOne(Plan& plan) {
-  Prng random(plan.seed ^ 0x2701);
-  if (plan.voters != 2 || random.Chance(500)) return;
+// In every other run, a few. They have their own random numbers, so the seed's other faults stay.
+void AddSome(Plan& plan, FaultKind kind, std::uint64_t salt) {
+  Prng random(plan.seed ^ salt);
+  if (random.Chance(500)) return;
   const auto last = static_cast<std::uint64_t>(plan.faults_until.count());
   for (int i = 0; i < 6; ++i) {
     Fault fault;
     fault.at = Time(static_cast<std::int64_t>(random.Below(last)));
-    fault.kind = FaultKind::kTwoToOne;
+    fault.kind = kind;
     fault.a = random.Below(64);
     fault.b = random.Below(64);
     fault.value = random.Next();
@@ -170,7 +171,7 @@ std::vector<FaultKind> DrawSwarm(Prng& random) {
   const std::uint64_t share = 150 + random.Below(600);
   for (std::size_t i = 0; i < kFaultKinds; ++i) {
     const auto kind = static_cast<FaultKind>(i);
-    if (kind == FaultKind::kTwoToOne || !random.Chance(share)) continue;
+    if (kind >= FaultKind::kTwoToOne || !random.Chance(share)) continue;
     const std::uint64_t weight = WeightOf(kind) * (1 + random.Below(3));
     bag.insert(bag.end(), weight, kind);
   }
@@ -222,7 +223,9 @@ Plan MakePlan(std::uint64_t seed, const PlanOptions& options) {
     fault.lasts = DrawLength(fault.kind, random);
     plan.faults.push_back(fault);
   }
-  if (options.only == FaultKind::kCount) AddTwoToOne(plan);
+  if (options.only != FaultKind::kCount) return plan;
+  if (plan.voters == 2) AddSome(plan, FaultKind::kTwoToOne, 0x2701);
+  AddSome(plan, FaultKind::kFalseUnfit, Prng(seed).Next());
   return plan;
 }
 

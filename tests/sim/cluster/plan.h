@@ -86,6 +86,7 @@ enum class FaultKind : std::uint8_t {
   // is cut off from it (b) at about that time (value). Not of the swarm: a run of two voters has it
   // or not.
   kTwoToOne,
+  kFalseUnfit,  // value: bits choose the members that wrongly find their disks stalled
   kCount,
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kCount);

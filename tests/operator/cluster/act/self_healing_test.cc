@@ -177,6 +177,92 @@ TEST(DatabaseUsageTest, ANearlyFullDatabaseIsReportedWithItsLargestPrefixes) {
   EXPECT_THAT(FieldOfCondition(cluster, "Degraded", "message"), HasSubstr("/jobs/ (1024Mi"));
 }
 
+TEST(QuotasTest, FollowTheSpecWithoutARestartAndLeaveManualOnesAlone) {
+  OperatedCluster cluster(6);
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  const auto pods = PodUidsOf(cluster);
+  const auto quotas_become = [&](const std::string& text) {
+    return Until(
+        cluster, [&] { return cluster.etcd.quotas == text; }, 10);
+  };
+  cluster.ChangeSpec([](Json& spec) {
+    spec["quotas"] = Json::parse(R"({"default":"1Mi","prefixes":[{"prefix":"/a/","limit":0}]})");
+  });
+  const std::string wanted = R"({"default":1048576,"prefixes":{"/a/":0}})";
+  EXPECT_TRUE(quotas_become(wanted));
+  cluster.etcd.quotas = "";
+  EXPECT_TRUE(quotas_become(wanted));
+  cluster.ChangeSpec([](Json& spec) { spec.erase("quotas"); });
+  EXPECT_TRUE(quotas_become(""));
+  EXPECT_TRUE(Until(
+      cluster, [&] { return !cluster.Status().contains("quotas"); }, 10));
+  cluster.etcd.quotas = wanted;
+  EXPECT_FALSE(quotas_become(""));
+  EXPECT_EQ(PodUidsOf(cluster), pods);
+}
+
+// ---- unfit members
+
+class UnfitMemberTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+    names_ = cluster_.MemberNames();
+  }
+  static void Stall(OperatedCluster& cluster, const std::vector<std::string>& names) {
+    cluster.after_look = [names](plan::Observed& observed) {
+      for (plan::Slot& slot : observed.slots) {
+        if (std::ranges::count(names, slot.object.meta.name) > 0)
+          slot.unfit = UnfitReason::kDiskStalled;
+      }
+    };
+  }
+  void RunFor(std::chrono::seconds time) {
+    for (int i = 0; i < 20; ++i) {
+      cluster_.Pass();
+      cluster_.clock.Advance(time / 20);
+    }
+  }
+
+  OperatedCluster cluster_{7};
+  std::vector<std::string> names_;
+};
+
+TEST_F(UnfitMemberTest, IsReportedAndReplacedAfterAGracePeriodOfItsOwn) {
+  cluster_.after_look = [](plan::Observed& observed) { observed.slots[0].server.reset(); };
+  RunFor(std::chrono::hours(1));
+  Stall(cluster_, {names_[0]});
+  RunFor({});
+  EXPECT_THAT(FieldOfCondition(cluster_, "Degraded", "message"),
+              HasSubstr(names_[0] + ": it is unfit: its disk does not complete writes"));
+  EXPECT_EQ(cluster_.MemberNames(), names_);
+  cluster_.clock.Advance(std::chrono::hours(1));
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  EXPECT_THAT(cluster_.MemberNames(), testing::Not(testing::Contains(names_[0])));
+  EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
+TEST_F(UnfitMemberTest, AScaleDownRemovesItAndNoWorkingMember) {
+  for (const std::string& stalled : names_) {
+    OperatedCluster cluster(7);
+    ASSERT_TRUE(cluster.Converge());
+    Stall(cluster, {stalled});
+    cluster.ChangeSpec([](Json& spec) { spec["replicas"] = 2; });
+    ASSERT_TRUE(Until(
+        cluster, [&] { return cluster.MemberNames().size() == 2; }, 30));
+    EXPECT_THAT(cluster.MemberNames(), testing::Not(testing::Contains(stalled)));
+  }
+}
+
+TEST_F(UnfitMemberTest, AnUnfitMajorityIsALostQuorumAndNothingIsRemoved) {
+  cluster_.ChangeSpec([](Json& spec) { spec["repair"]["quorumLoss"] = "Auto"; });
+  const auto pods = PodUidsOf(cluster_);
+  Stall(cluster_, {names_[0], names_[1]});
+  RunFor(std::chrono::hours(2));
+  EXPECT_EQ(FieldOfCondition(cluster_, "Available", "status"), "False");
+  EXPECT_EQ(PodUidsOf(cluster_), pods);
+}
+
 // ---- rollback
 
 class RollbackTest : public testing::Test {

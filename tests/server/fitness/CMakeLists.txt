@@ -1,0 +1,1 @@
+quorate_test(fitness SOURCES judge_test.cc USES fitness LABELS unit)
