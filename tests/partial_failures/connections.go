@@ -2,8 +2,12 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"log"
+	"math/rand/v2"
 	"net"
+	"net/http"
 	"sync/atomic"
 	"time"
 
@@ -36,13 +40,36 @@ var reconnectQuickly = grpc.WithConnectParams(grpc.ConnectParams{
 
 // newClient makes etcd's client, which connects in the background. The run closes it.
 func (r *run) newClient(from *net.Dialer, members ...*cluster.Member) *clientv3.Client {
-	dial := grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+	return r.newClientWith(func(ctx context.Context, address string) (net.Conn, error) {
 		return from.DialContext(ctx, "tcp", address)
-	})
+	}, members...)
+}
+
+// newServiceClient has one address, like the client of a Kubernetes Service. Its first connection goes to this member,
+// and each later one to any running member, as if readiness had no effect yet.
+func (r *run) newServiceClient(first *cluster.Member) *clientv3.Client {
+	var connected atomic.Bool
+	return r.newClientWith(func(ctx context.Context, address string) (conn net.Conn, err error) {
+		if !connected.Swap(true) {
+			return quietHost.DialContext(ctx, "tcp", address)
+		}
+		r.reconnects.Add(1)
+		for _, i := range rand.Perm(len(r.cluster.Members)) {
+			if conn, err = quietHost.DialContext(ctx, "tcp", r.cluster.Members[i].Address); err == nil {
+				break
+			}
+		}
+		return conn, err
+	}, first)
+}
+
+type dialer = func(ctx context.Context, address string) (net.Conn, error)
+
+func (r *run) newClientWith(dial dialer, members ...*cluster.Member) *clientv3.Client {
 	config := clientv3.Config{
 		TLS:         r.cluster.TLS,
 		DialTimeout: leaseTTL, // also limits the wait for a lease's first renewal
-		DialOptions: []grpc.DialOption{dial, reconnectQuickly},
+		DialOptions: []grpc.DialOption{grpc.WithContextDialer(dial), reconnectQuickly},
 		Logger:      zap.NewNop(),
 	}
 	for _, member := range members {
@@ -54,6 +81,23 @@ func (r *run) newClient(from *net.Dialer, members ...*cluster.Member) *clientv3.
 	}
 	r.closers = append(r.closers, client)
 	return client
+}
+
+func (r *run) newHTTPClient(from *net.Dialer) *http.Client {
+	return &http.Client{Transport: &http.Transport{DialContext: from.DialContext, TLSClientConfig: r.cluster.TLS.Clone()}}
+}
+
+// readResponse returns the body also with the error for a status other than 200.
+func readResponse(response *http.Response, err error) (string, error) {
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s", response.Status, body)
+	}
+	return string(body), err
 }
 
 // A greedyConn is for raw gRPC stubs. Unlike etcd's client, they neither retry nor read ahead.

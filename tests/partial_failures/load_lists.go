@@ -46,6 +46,25 @@ func (l listers) start(r *run) error {
 	return nil
 }
 
+// sortedListers get small responses, for which the member must hold all values.
+func sortedListers(r *run) error {
+	lists := r.addGoal("lists", 10)
+	client := r.newClient(greedyHost, r.cluster.Members...)
+	list := func(ctx context.Context) error {
+		byValue := clientv3.WithSort(clientv3.SortByValue, clientv3.SortDescend)
+		_, err := client.Get(ctx, listPrefix, clientv3.WithPrefix(), clientv3.WithKeysOnly(), byValue)
+		return err
+	}
+	for range 60 {
+		r.greedy.repeat(0, func(context.Context) {
+			if r.retryGreedy("a list", list) == nil {
+				lists.Add(1)
+			}
+		})
+	}
+	return nil
+}
+
 // stuckListers each request one list, and read only its headers. The server may delay the lists, and end them later.
 func stuckListers(count int) step {
 	return func(r *run) error {

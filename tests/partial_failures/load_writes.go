@@ -1,15 +1,23 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	cryptorand "crypto/rand"
+	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/mem"
+
+	"quorate.dev/tests/partial_failures/cluster"
 )
 
 // The writers overwrite 100 keys, which the stuck watchers watch.
@@ -65,6 +73,50 @@ func (w writers) start(r *run) error {
 	return nil
 }
 
+// jsonWriters each put 1 MB through the JSON API, on a connection of their own.
+func jsonWriters(count int) step {
+	return func(r *run) error {
+		puts := r.addGoal("puts", count/2)
+		body, err := json.Marshal(map[string][]byte{"key": []byte(writePrefix), "value": randomValue(MB)})
+		for i := range count {
+			client, url := r.newHTTPClient(greedyHost), r.cluster.Members[i%len(r.cluster.Members)].ClientURL+"/v3/kv/put"
+			put := func(ctx context.Context) error {
+				request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+				if err == nil {
+					_, err = readResponse(client.Do(request))
+				}
+				return err
+			}
+			r.greedy.repeat(0, func(context.Context) {
+				if r.retryGreedy("a put", put) == nil {
+					puts.Add(1)
+				}
+			})
+		}
+		return err
+	}
+}
+
+// openCalls keeps 10,000 puts of 100 kB in flight on one member. Their first 64 KiB exceed its memory, so it may close
+// connections.
+func openCalls(r *run, member *cluster.Member) error {
+	puts := r.addGoal("puts", 500)
+	for range 20 {
+		conn := r.newGreedyConn(member)
+		for i := range 500 {
+			r.greedy.repeat(0, func(context.Context) { _ = r.put(conn, i, 100*kB, puts) })
+		}
+	}
+	return nil
+}
+
+// setQuota limits each first path segment. To etcd this is an ordinary key.
+func setQuota(r *run) error {
+	_, err := r.admin.Put(r.ctx, "quorate.quotas", fmt.Sprintf(`{"default":%d}`, 20*MB))
+	sleep(r.ctx, 2*time.Second) // members look for the key once a second
+	return err
+}
+
 // putAndCompact makes exactly that many puts on the first member, and compacts after every 1,000.
 func putAndCompact(count, valueBytes int) step {
 	return func(r *run) error {
@@ -79,11 +131,25 @@ func putAndCompact(count, valueBytes int) step {
 	}
 }
 
+// putCodec sends a put without copying its value. The garbage of a flood would stall the quiet clients of this process.
+type putCodec struct{}
+
+func (putCodec) Name() string                         { return "proto" }
+func (putCodec) Unmarshal(mem.BufferSlice, any) error { return nil }
+
+func (putCodec) Marshal(message any) (mem.BufferSlice, error) {
+	const valueTag = 2<<3 | 2
+	put := message.(*pb.PutRequest)
+	head, err := (&pb.PutRequest{Key: put.Key}).Marshal()
+	head = binary.AppendUvarint(append(head, valueTag), uint64(len(put.Value)))
+	return mem.BufferSlice{mem.SliceBuffer(head), mem.SliceBuffer(put.Value)}, err
+}
+
 // put fails only when the load ends.
 func (r *run) put(conn *greedyConn, key, valueBytes int, puts *goal) error {
 	request := &pb.PutRequest{Key: fmt.Append(nil, writePrefix, key%writeKeys), Value: randomValue(valueBytes)}
 	return r.retryGreedy("a put", func(ctx context.Context) error {
-		_, err := pb.NewKVClient(conn.ClientConn).Put(ctx, request)
+		_, err := pb.NewKVClient(conn.ClientConn).Put(ctx, request, grpc.ForceCodecV2(putCodec{}))
 		if err == nil {
 			puts.Add(1)
 		}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -32,8 +34,55 @@ func (r *run) findMember(wanted role) (member *cluster.Member, err error) {
 	return member, err
 }
 
+type memberStep func(*run, *cluster.Member) error
+
+// on runs the steps for the member that has the role now. That is the member of client A or B.
+func on(wanted role, steps ...memberStep) step {
+	return func(r *run) error {
+		member, err := r.findMember(wanted)
+		for i := 0; err == nil && i < len(steps); i++ {
+			err = steps[i](r, member)
+		}
+		return err
+	}
+}
+
+func kill(_ *run, member *cluster.Member) error { return member.Kill() }
+
+// expectUnfit waits until the member's readiness and metrics give the reason. etcd has no such verdict.
+func expectUnfit(reason string) memberStep {
+	return func(r *run, member *cluster.Member) error {
+		if *server != "quorate" {
+			return nil
+		}
+		pages := map[string]string{"/readyz": "unfit:" + reason, "/metrics": `quorate_unfit{reason="` + reason + `"} 1`}
+		client := r.newHTTPClient(quietHost)
+		client.Timeout = time.Second
+		return r.await(func() error {
+			for path, expected := range pages {
+				text, err := readResponse(client.Get(member.ClientURL + path))
+				if !strings.Contains(text, expected) {
+					return fmt.Errorf("%s of %s does not say %s (%.300v)", path, member.Name, expected, err)
+				}
+			}
+			return nil
+		})
+	}
+}
+
+// expectLocalReads checks what an administrator needs from a member without a quorum.
+func expectLocalReads(r *run, member *cluster.Member) error {
+	client := r.newClient(quietHost, member)
+	_, statusErr := client.Status(r.ctx, member.ClientURL)
+	_, readErr := client.Get(r.ctx, quietPrefix, clientv3.WithPrefix(), clientv3.WithSerializable())
+	return errors.Join(statusErr, readErr)
+}
+
 func awaitMembers(r *run) error {
 	for _, member := range r.cluster.Members {
+		if member.MayHaveExited() {
+			continue
+		}
 		if _, err := r.getPrefix(r.newClient(quietHost, member), quietPrefix); err != nil {
 			return fmt.Errorf("%s does not serve: %w", member.Name, err)
 		}

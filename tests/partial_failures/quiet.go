@@ -27,7 +27,7 @@ func startQuietClients(r *run) error {
 		if err != nil {
 			return err
 		}
-		clients = append(clients, r.newClient(quietHost, member))
+		clients = append(clients, r.newServiceClient(member))
 	}
 	clients = append(clients, r.newClient(quietHost, r.cluster.Members...))
 	empty, err := r.getPrefix(r.admin, quietPrefix)

@@ -25,6 +25,7 @@ type run struct {
 	closers  []io.Closer
 
 	quietClients []*quietClient
+	reconnects   atomic.Int64 // of the clients A and B
 	leases       []*leaseSet
 	quiet        *group // runs until the results are verified
 	greedy       *group // runs while the load lasts
@@ -59,6 +60,9 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	options.Members = cmp.Or(s.members, *members)
 	options.MemoryBytes = cmp.Or(s.memoryBytes, 512*MiB)
 	options.RoundTrip = cmp.Or(s.roundTrip, *roundTrip)
+	options.Relays = s.relays || options.RoundTrip > 0
+	options.Disk = s.disk
+	options.QuotaBytes = cmp.Or(s.quotaBytes, 8<<30)
 	options.TLS = *useTLS
 	options.OnExit = func(err error) {
 		r.failures.add("%v", err)
@@ -67,7 +71,8 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	if r.cluster, err = cluster.Start(options); err != nil {
 		return nil, err
 	}
-	err = r.runSteps(slices.Concat([]step{awaitMembers}, s.prepare, []step{startQuietClients, applyLoad, verifyClients}))
+	measure := []step{startQuietClients, applyLoad, heal, verifyClients}
+	err = r.runSteps(slices.Concat([]step{awaitMembers}, s.prepare, measure))
 	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		r.failures.add("%v", err)
 	}
@@ -102,6 +107,9 @@ func applyLoad(r *run) error {
 		return err
 	}
 	sleep(r.ctx, time.Until(end))
+	if *server != "quorate" {
+		return nil // its gaps show whether it has served
+	}
 	r.resetQuietProgress()
 	return r.await(r.checkQuietProgress)
 }
@@ -123,6 +131,12 @@ func (r *run) await(check func() error) error {
 		}
 		return check()
 	})
+}
+
+// heal ends the fault. Every member that runs must then serve again.
+func heal(r *run) error {
+	r.cluster.Heal()
+	return awaitMembers(r)
 }
 
 func verifyClients(r *run) error {

@@ -3,7 +3,10 @@ package main
 import (
 	"fmt"
 	"path"
+	"slices"
 	"time"
+
+	"quorate.dev/tests/partial_failures/cluster"
 )
 
 const kB, MB, MiB = 1000, 1000 * 1000, 1 << 20
@@ -17,12 +20,17 @@ type scenario struct {
 	members     int           // default: --members
 	memoryBytes int64         // default: 512 MiB
 	roundTrip   time.Duration // default: --round-trip
+	quotaBytes  int64         // default: 8 GiB
+	disk        cluster.DiskKind
+	relays      bool // for faults of links
 
 	prepare []step // before the quiet clients start
-	load    []step // each starts goroutines in run.greedy, and sets goals
+	load    []step // each begins a fault, or starts goroutines in run.greedy and sets goals
 }
 
-var scenarios = []scenario{
+var scenarios = slices.Concat(loadScenarios, faultScenarios)
+
+var loadScenarios = []scenario{
 	{name: "none", description: "only the quiet clients"},
 	{
 		name:        "stuck-watchers",
@@ -46,8 +54,32 @@ var scenarios = []scenario{
 		prepare:     []step{fill(writePrefix, 10*MB)},
 		load:        []step{stuckWatchers(fromFirstRevision)},
 	},
+	writeFlood(16),
 	writeFlood(64),
 	writeFlood(512),
+	{
+		name:        "writers-json",
+		description: "600 clients put 1 MB through the JSON API",
+		load:        []step{jsonWriters(600), compactRegularly},
+	},
+	{
+		name:        "open-calls",
+		description: "10,000 puts of 100 kB are in flight on one follower",
+		load:        []step{on(follower, openCalls), compactRegularly},
+	},
+	{
+		name:        "tenant-history",
+		description: "a tenant with a quota rewrites 9 keys of 1 MB, for more than the database of 128 MB holds",
+		quotaBytes:  128 * MB,
+		prepare:     []step{setQuota},
+		load:        []step{writers{count: 9, valueBytes: MB, minimum: 135}.start},
+	},
+	{
+		name:        "sorted-lists",
+		description: "60 clients sort 100 MB by value",
+		prepare:     []step{fill(listPrefix, listBytes)},
+		load:        []step{sortedListers},
+	},
 	{
 		name:        "lists",
 		description: "200 clients list 100 MB, until each has finished a list",
@@ -69,6 +101,17 @@ var scenarios = []scenario{
 			writers{count: 64, valueBytes: MB, minimum: 128}.start,
 			listers{count: 200, minimum: 3}.start,
 			compactRegularly,
+		},
+	},
+	{
+		name:        "mixed-all",
+		description: "mixed, writers-json, open-calls and sorted-lists at once",
+		prepare:     []step{fill(listPrefix, listBytes)},
+		load: []step{
+			stuckWatchers(fromNow),
+			writers{count: 64, valueBytes: MB, minimum: 64}.start,
+			listers{count: 200, minimum: 3}.start,
+			jsonWriters(600), on(follower, openCalls), sortedListers, compactRegularly,
 		},
 	},
 	manyLeases(leader, 10*time.Millisecond),

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -16,9 +17,12 @@ type Options struct {
 	Program     string // quorate-server or etcd
 	Dir         string // for data, logs and certificates
 	Members     int
-	MemoryBytes int64         // the limit of each member
-	TLS         bool          // mutual TLS for clients and peers
-	RoundTrip   time.Duration // added between members; 0 connects them without relays
+	MemoryBytes int64 // the limit of each member
+	TLS         bool  // mutual TLS for clients and peers
+	QuotaBytes  int64
+	Disk        DiskKind
+	Relays      bool          // members connect through relays
+	RoundTrip   time.Duration // that the relays add
 	Cgroups     *Cgroups
 	OnExit      func(error) // called from any goroutine when a member exits unexpectedly
 }
@@ -29,6 +33,7 @@ type Cluster struct {
 
 	options Options
 	relays  []*relay
+	links   sync.Map
 }
 
 // The member with index i listens on these ports plus i.
@@ -52,20 +57,20 @@ func Start(options Options) (*Cluster, error) {
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
+	for _, relay := range c.relays {
+		go relay.accept()
+	}
 	return c, nil
 }
 
 func memberName(i int) string { return fmt.Sprintf("m%d", i+1) }
 
 func (c *Cluster) startMember(i int) error {
-	if c.options.RoundTrip > 0 {
-		relay, err := startRelay(address(relayPort+i), address(peerPort+i), c.options.RoundTrip/2)
-		if err != nil {
-			return err
-		}
-		c.relays = append(c.relays, relay)
-	}
 	name := memberName(i)
+	disk, err := mountDisk(filepath.Join(c.options.Dir, name+".disk"), c.options.Disk)
+	if err != nil {
+		return fmt.Errorf("mount the disk of %s: %w", name, err)
+	}
 	group, err := c.options.Cgroups.create(name, c.options.MemoryBytes)
 	if err != nil {
 		return err
@@ -74,13 +79,21 @@ func (c *Cluster) startMember(i int) error {
 		Name:      name,
 		Address:   address(clientPort + i),
 		ClientURL: c.url(clientPort + i),
-		dataDir:   filepath.Join(c.options.Dir, name+".data"),
+		Disk:      disk,
+		DataDir:   filepath.Join(disk.dir, "data"),
 		logPath:   filepath.Join(c.options.Dir, name+".log"),
 		cgroup:    group,
 		onExit:    c.options.OnExit,
 	}
 	member.command = c.commandLine(i, member)
 	c.Members = append(c.Members, member)
+	if c.options.Relays {
+		listener, err := net.Listen("tcp", address(relayPort+i))
+		if err != nil {
+			return err
+		}
+		c.relays = append(c.relays, &relay{listener, address(peerPort + i), c, member})
+	}
 	return member.start()
 }
 
@@ -92,13 +105,13 @@ func (c *Cluster) commandLine(i int, member *Member) []string {
 	command := []string{
 		c.options.Program,
 		"--name", member.Name,
-		"--data-dir", member.dataDir,
+		"--data-dir", member.DataDir,
 		"--listen-client-urls", member.ClientURL,
 		"--advertise-client-urls", member.ClientURL,
 		"--listen-peer-urls", c.url(peerPort + i),
 		"--initial-advertise-peer-urls", c.advertisedPeerURL(i),
 		"--initial-cluster", strings.Join(peers, ","),
-		"--quota-backend-bytes", fmt.Sprint(int64(8 << 30)),
+		"--quota-backend-bytes", fmt.Sprint(c.options.QuotaBytes),
 	}
 	if c.options.TLS {
 		command = append(command, tlsFlags(c.options.Dir)...)
@@ -114,7 +127,7 @@ func (c *Cluster) url(port int) string {
 }
 
 func (c *Cluster) advertisedPeerURL(i int) string {
-	if c.options.RoundTrip > 0 {
+	if c.options.Relays {
 		return c.url(relayPort + i)
 	}
 	return c.url(peerPort + i)
@@ -130,6 +143,7 @@ func (c *Cluster) PeakBytes() (peak int64) {
 
 // Close kills the members, and removes their cgroups and data. It keeps their logs.
 func (c *Cluster) Close() (err error) {
+	c.Heal() // a process that waits for its disk cannot be killed
 	for _, member := range c.Members {
 		err = errors.Join(err, member.close())
 	}

@@ -17,14 +17,16 @@ type Member struct {
 	Name      string
 	Address   string // host:port for clients
 	ClientURL string
+	DataDir   string
+	Disk      *Disk
 
 	command []string
-	dataDir string
 	logPath string
 	cgroup  cgroup
 	onExit  func(error)
 
 	process   *os.Process
+	pid       atomic.Int64
 	exited    chan struct{}
 	stopping  atomic.Bool
 	peakBytes atomic.Int64
@@ -45,6 +47,7 @@ func (m *Member) start() error {
 		return err
 	}
 	m.process, m.exited = cmd.Process, make(chan struct{})
+	m.pid.Store(int64(cmd.Process.Pid))
 	m.stopping.Store(false)
 	go m.awaitExit(cmd, m.exited)
 	go m.sampleMemory(m.exited)
@@ -95,6 +98,13 @@ func (m *Member) Restart(ctx context.Context) error {
 	return m.start()
 }
 
+func (m *Member) Kill() error { return m.stop(context.Background(), syscall.SIGKILL) }
+
+// AllowExit makes an exit of this member no failure, unless it is an OOM kill.
+func (m *Member) AllowExit() { m.stopping.Store(true) }
+
+func (m *Member) MayHaveExited() bool { return m.stopping.Load() }
+
 func (m *Member) close() error {
-	return errors.Join(m.stop(context.Background(), syscall.SIGKILL), m.cgroup.remove(), os.RemoveAll(m.dataDir))
+	return errors.Join(m.Kill(), m.cgroup.remove(), m.Disk.remove())
 }

@@ -6,11 +6,12 @@ import (
 	"time"
 )
 
-// A relay forwards connections to a member's peer port, and delays the bytes in each direction.
+// A relay forwards connections to a member's peer port, with the delay and the faults of its links.
 type relay struct {
 	listener net.Listener
 	target   string
-	delay    time.Duration
+	cluster  *Cluster
+	member   *Member
 }
 
 // Up to 16 MiB are in flight in each direction. Beyond that the sender waits, as it does for a TCP window.
@@ -19,16 +20,6 @@ const chunkBytes, chunksInFlight = 32 << 10, 512
 type chunk struct {
 	data []byte
 	due  time.Time
-}
-
-func startRelay(address, target string, delay time.Duration) (*relay, error) {
-	listener, err := net.Listen("tcp", address)
-	if err != nil {
-		return nil, err
-	}
-	r := &relay{listener, target, delay}
-	go r.accept()
-	return r, nil
 }
 
 func (r *relay) accept() {
@@ -42,33 +33,40 @@ func (r *relay) accept() {
 }
 
 func (r *relay) connect(caller net.Conn) {
+	from := r.cluster.findCaller(caller)
+	if from == nil {
+		caller.Close()
+		return
+	}
 	member, err := net.Dial("tcp", r.target)
 	if err != nil {
 		caller.Close()
 		return
 	}
-	go r.forward(caller, member)
-	r.forward(member, caller)
+	go r.forward(caller, member, r.cluster.Link(from, r.member))
+	r.forward(member, caller, r.cluster.Link(r.member, from))
 }
 
-func (r *relay) forward(from, to net.Conn) {
+func (r *relay) forward(from, to net.Conn, link *Link) {
 	chunks := make(chan chunk, chunksInFlight)
 	defer close(chunks)
-	go deliver(chunks, to)
+	go deliver(chunks, to, link)
 	buffer := make([]byte, chunkBytes)
 	for {
 		n, err := from.Read(buffer)
 		if err != nil {
 			return
 		}
-		chunks <- chunk{bytes.Clone(buffer[:n]), time.Now().Add(r.delay)}
+		chunks <- chunk{bytes.Clone(buffer[:n]), time.Now().Add(r.cluster.options.RoundTrip / 2)}
 	}
 }
 
-func deliver(chunks <-chan chunk, to net.Conn) {
+func deliver(chunks <-chan chunk, to net.Conn, link *Link) {
 	defer to.Close()
+	defer link.carry(0) // a cut link carries no FIN either
 	for chunk := range chunks {
 		time.Sleep(time.Until(chunk.due))
+		link.carry(len(chunk.data))
 		_, _ = to.Write(chunk.data) // after an error, the opposite direction fails too and closes the sender
 	}
 }
