@@ -10,6 +10,7 @@
 # fuzz     the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
 # release  what deploy/release.sh needs besides build and cluster: a compiler and an emulator for arm64, and skopeo
 # postgresql  PostgreSQL, for the test with Patroni
+# strace      strace, with which a test stalls the disk of a pod
 # --check  installs nothing; lists the missing packages and exits 1 if there are any
 # --libraries  installs nothing; lists the libraries of the build group, which a cross build needs for its target
 #
@@ -36,6 +37,7 @@ PACKAGES_cluster=(
 PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
 PACKAGES_postgresql=(postgresql-15)
+PACKAGES_strace=(strace)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
 PACKAGES_fuzz=("${PACKAGES_lint[@]}" clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16
   clang-tidy-16=clang-tidy-16)
@@ -77,8 +79,8 @@ main() {
       --check) check=yes ;;
       --libraries) printf '%s\n' "${LIBRARIES[@]}"; return 0 ;;
       -h | --help) usage; return 0 ;;
-      build | cluster | tests | lint | fuzz | release | postgresql) groups+=("$1") ;;
-      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz release postgresql" ;;
+      build | cluster | tests | lint | fuzz | release | postgresql | strace) groups+=("$1") ;;
+      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz release postgresql strace" ;;
     esac
     shift
   done

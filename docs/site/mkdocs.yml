@@ -78,6 +78,8 @@ nav:
       - Node drains and PodDisruptionBudget: operate/nodes.md
       - Sizing: operate/sizing.md
       - Memory and overload: operate/overload.md
+      - Sharing a cluster: operate/sharing.md
+      - Quotas by key prefix: operate/quotas.md
       - Storage and volume expansion: operate/storage.md
       - Compaction and quota: operate/compaction.md
       - Pod customization: operate/pods.md
@@ -131,6 +133,7 @@ nav:
       - Backup alerts: troubleshoot/backup-alerts.md
       - Data corruption: troubleshoot/data-corruption.md
       - The cluster is slow: troubleshoot/slow-cluster.md
+      - A member is unfit: troubleshoot/unfit-member.md
       - Database or disk full: troubleshoot/database-full.md
       - Certificate errors: troubleshoot/certificate-errors.md
       - Operator down: troubleshoot/operator-down.md
@@ -185,5 +188,6 @@ nav:
       - internals/consistency-checks.md
       - internals/raft.md
       - internals/benchmarks.md
+      - Partial failures: internals/partial-failures.md
       - internals/performance-decisions.md
       - internals/glossary.md

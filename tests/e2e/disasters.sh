@@ -3,13 +3,15 @@
 . "$ROOT/tests/docs/blocks.sh"
 
 # follow PAGE [SED_OPTION...]: runs the kubectl commands of docs/PAGE.md in order. They are unchanged, except for the
-# namespace, the registry, --yes for the plugin's questions, and what the sed options replace.
+# namespace, the registry, --yes for the plugin's questions, and what the sed options replace. BLOCK=N runs only the
+# Nth block.
 follow() {
   local page=$1 mark text begin=$SECONDS count=0
   shift
   while IFS=$'\t' read -r mark text <&3; do
     [ "$mark" = kubectl ] || continue
     count=$((count + 1))
+    [ "${BLOCK:-$count}" = "$count" ] || continue
     text=$(tr '\001' '\n' <<<"$text" | sed -E -e "s/-n db\b/-n $NS/g; s|registry.example.com/|quorate.dev/|g" \
       -e 's/^kubectl quorate -n [^ ]+ (approve|restore) .*/& --yes --timeout=20m/' "$@")
     printf '\n# %s.md\n%s\n' "$page" "$text" | tee -a "$LOGS/commands.txt" >"$LOGS/command.txt"

@@ -25,3 +25,21 @@ reachable() {
   [[ $1 =~ ^(https://)?([a-z-]+)\.$NS\.svc:2379$ ]] || fail "$1 is not the endpoint of a Service in this namespace"
   echo "${BASH_REMATCH[1]}$(look "services/${BASH_REMATCH[2]}" .spec.clusterIP):2379"
 }
+
+# start_apiserver ENDPOINT CA CERT KEY PREFIX [FLAG...]: runs a kube-apiserver in the background, with these files below
+# $LOGS. Sets API_PORT, which `api PATH [CURL_OPTION...]` uses.
+start_apiserver() {
+  local state=${KUBECONFIG%/*} endpoint
+  endpoint=$(reachable "$1") API_PORT=$((20000 + RANDOM % 10000))
+  API_NETWORK=--net=/run/netns/quorate-$(cat "$state/subnet")
+  echo 'token,admin,admin,system:masters' >"$LOGS/tokens-$API_PORT.csv"
+  nsenter "$API_NETWORK" "$PARTS/kube-apiserver" --etcd-servers="https://${endpoint#https://}" --etcd-cafile="$LOGS$2" \
+    --etcd-certfile="$LOGS$3" --etcd-keyfile="$LOGS$4" --etcd-prefix="$5" "${@:6}" --bind-address=127.0.0.1 --secure-port="$API_PORT" \
+    --advertise-address=192.0.2.1 --endpoint-reconciler-type=none --cert-dir="$LOGS/apiserver" --token-auth-file="$LOGS/tokens-$API_PORT.csv" \
+    --service-account-issuer=test --service-account-key-file="$state/pki/sa.pub" \
+    --service-account-signing-key-file="$state/pki/sa.key" 2>"$LOGS/apiserver-$API_PORT.log" &
+}
+api() {
+  nsenter "$API_NETWORK" curl -sS --fail-with-body --insecure --max-time 20 -H 'Authorization: Bearer token' "${@:2}" \
+    "https://127.0.0.1:$API_PORT$1"
+}

@@ -117,6 +117,23 @@ tests:
           - {labels: '{alertname="QuorateSlowFsync", job="etcd/db/slow"}', value: 1}
           - {labels: '{alertname="QuorateFrequentLeaderChanges", job="etcd/db/unstable"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpiresSoon", job="etcd/db/expiring"}', value: 1}
+  - name: unfit members and quotas
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x20}
+      - {series: 'quorate_unfit{job="etcd/db/a", namespace="db", pod="a-1", reason="Lagging"}', values: 1+0x13 0+0x6}
+      - {series: 'quorate_unfit{job="etcd/db/a", namespace="db", pod="a-1", reason="NoLeader"}', values: 0+0x13 1+0x6}
+      - {series: 'quorate_unfit{job="etcd/db/a", namespace="db", pod="a-2", reason="Lagging"}', values: 0+0x14 1 0+0x4}
+      - {series: 'quorate_quota_used_bytes{job="etcd/db/a", namespace="db", prefix="/full/"}', values: 95+0x20}
+      - {series: 'quorate_quota_limit_bytes{job="etcd/db/a", namespace="db", prefix="/full/"}', values: 100+0x20}
+      - {series: 'quorate_quota_used_bytes{job="etcd/db/a", namespace="db", prefix="/fine/"}', values: 95+0x20}
+      - {series: 'quorate_quota_limit_bytes{job="etcd/db/a", namespace="db", prefix="/fine/"}', values: 200+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, pod, prefix) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorateMemberUnfit", pod="a-1"}', value: 1}
+          - {labels: '{alertname="QuoratePrefixQuotaNearlyFull", prefix="/full/"}', value: 1}
   - name: corruption checks
     interval: 1m
     input_series:

@@ -49,7 +49,8 @@ quorate_slow_test(storage_faults.all python3 -B tests/storage_faults/sweep.py)
 
 quorate_slow_test(partial_failures.all tests/partial_failures/run)
 quorate_slow_test(partial_failures.five_with_tls tests/partial_failures/run --members 5 --tls --round-trip 10ms)
-quorate_slow_test(partial_failures.distant tests/partial_failures/run --round-trip 80ms writers-* mixed renewal-*)
+quorate_slow_test(partial_failures.distant tests/partial_failures/run --round-trip 80ms writers-* mixed renewal-*
+  disk-stall-* link-*)
 quorate_slow_test(partial_failures.etcd tests/partial_failures/run --server etcd --timeout 2m)
 set_tests_properties(partial_failures.all partial_failures.five_with_tls partial_failures.distant partial_failures.etcd
   PROPERTIES SKIP_RETURN_CODE 77)

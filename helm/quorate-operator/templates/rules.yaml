@@ -133,6 +133,27 @@ spec:
         summary: 'the volume {{`{{ $labels.namespace }}`}}/{{`{{ $labels.persistentvolumeclaim }}`}} is nearly full'
         description: >-
           {{`{{ $value | humanizePercentage }}`}} of it is used. Raise spec.storage.size.
+    - alert: QuoratePrefixQuotaNearlyFull
+      expr: >-
+        max by (namespace, job, prefix) (quorate_quota_used_bytes{job=~"etcd/.+/.+"} / quorate_quota_limit_bytes) > 0.9
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/operate/quotas.md#when-a-prefix-is-full" $docs | quote }}
+        summary: 'the prefix {{`{{ $labels.prefix }}`}} in {{`{{ $labels.job }}`}} is close to its quota'
+        description: >-
+          {{`{{ $value | humanizePercentage }}`}} of it is used. Delete keys, or raise spec.quotas.
+    - alert: QuorateMemberUnfit
+      # Without the reason, which can change during one fault.
+      expr: >-
+        max by (namespace, job, pod) (quorate_unfit{job=~"etcd/.+/.+"}) > 0
+      for: 2m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/unfit-member.md" $docs | quote }}
+        summary: '{{`{{ $labels.pod }}`}} in {{`{{ $labels.job }}`}} cannot serve clients'
+        description: >-
+          Its disk is stalled or full, or it cannot keep up with the leader. The status of the EtcdCluster says which.
     - alert: QuorateSlowFsync
       expr: >-
         histogram_quantile(0.99, sum by (namespace, job, pod, le)

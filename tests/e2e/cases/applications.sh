@@ -13,17 +13,9 @@ with() {
 
 # serves_kubernetes ENDPOINT CA CERT KEY PREFIX [FLAG...]: a kube-apiserver stores an object there, and watches it.
 serves_kubernetes() {
-  local state=${KUBECONFIG%/*} port=$((20000 + RANDOM % 10000)) endpoint version
-  endpoint=$(reachable "$1")
-  local in_network=(nsenter "--net=/run/netns/quorate-$(cat "$state/subnet")")
-  echo 'token,admin,admin,system:masters' >"$LOGS/tokens.csv"
-  "${in_network[@]}" "$PARTS/kube-apiserver" --etcd-servers="https://${endpoint#https://}" --etcd-cafile="$LOGS$2" \
-    --etcd-certfile="$LOGS$3" --etcd-keyfile="$LOGS$4" --etcd-prefix="$5" "${@:6}" --bind-address=127.0.0.1 --secure-port="$port" \
-    --advertise-address=192.0.2.1 --endpoint-reconciler-type=none --cert-dir="$LOGS/apiserver" --token-auth-file="$LOGS/tokens.csv" \
-    --service-account-issuer=test --service-account-key-file="$state/pki/sa.pub" \
-    --service-account-signing-key-file="$state/pki/sa.key" 2>"$LOGS/apiserver.log" &
+  local version
+  start_apiserver "$@"
   APISERVER=$!
-  api() { "${in_network[@]}" curl -sS --fail --insecure --max-time 20 -H 'Authorization: Bearer token' "${@:2}" "https://127.0.0.1:$port$1"; }
   wait_for "kube-apiserver is ready" 90 api /readyz
   version=$(api /api/v1/namespaces | jq -r .metadata.resourceVersion)
   api /api/v1/namespaces --json '{"metadata": {"name": "stored"}}' >/dev/null
