@@ -6,6 +6,7 @@
 
 #include "foundation/base/exit_code.h"
 #include "operator/api/values.h"
+#include "operator/cluster/plan/space.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -89,6 +90,13 @@ Evidence EvidenceBeforeJoining(const MemberView& member) {
   return {Cause::kDataUnusable, ExitText(*pod->last_exit)};
 }
 
+const api::Condition* TrueCondition(const std::vector<api::Condition>& conditions,
+                                    std::string_view type) {
+  const auto found = std::ranges::find(conditions, type, &api::Condition::type);
+  return found != conditions.end() && found->status == api::ConditionStatus::kTrue ? &*found
+                                                                                   : nullptr;
+}
+
 }  // namespace
 
 bool MeansDataIsUnusable(std::int32_t code) {
@@ -123,8 +131,8 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
                                : "its node " + pod->node + " has been unreachable for ") +
                 api::FormatDuration(view.now() - *WithoutNodeSince(member))};
   }
-  if (const auto due = UnfitDue(view, member); due && *due <= view.now() && view.HasQuorum()) {
-    return {Cause::kUnfit, "it stayed unfit: " + UnfitExplanation(*member.slot->unfit)};
+  if (const auto due = UnfitDue(view, member); due && *due <= view.now()) {
+    return {Cause::kUnfit, "it stayed unfit: " + UnfitExplanation(*UnfitReasonOf(member))};
   }
   if (!pod->last_exit || pod->ready || member.server() != nullptr || member.slot->unfit) return {};
   const std::int32_t code = pod->last_exit->code;
@@ -160,14 +168,33 @@ std::optional<Time> NodeLossDue(const View& view, const MemberView& member) {
   return *since + std::chrono::ceil<std::chrono::seconds>(patience);
 }
 
-// Not from unhealthy_since: a member that returns after a long absence lags for a moment.
+// A member whose disk alone is full goes on replicating, and so exits before its grace period is
+// over.
+std::optional<UnfitReason> UnfitReasonOf(const MemberView& member) {
+  if (member.slot == nullptr) return std::nullopt;
+  const api::Condition* before =
+      TrueCondition(member.slot->object.status.conditions, kUnfitCondition);
+  const PodFacts* pod = member.pod();
+  const bool exited_full = member.server() == nullptr && pod != nullptr && pod->last_exit &&
+                           static_cast<ExitCode>(pod->last_exit->code) == ExitCode::kDiskFull;
+  if (exited_full && before != nullptr && before->reason == UnfitName(UnfitReason::kDiskFull))
+    return UnfitReason::kDiskFull;
+  return member.slot->unfit;
+}
+
+// Only time in which the others served counts: after a long absence or an outage of all members,
+// one of them is the last to recover.
 std::optional<Time> UnfitDue(const View& view, const MemberView& member) {
-  if (member.slot == nullptr || !member.slot->unfit) return std::nullopt;
-  Time since = view.now();
-  for (const api::Condition& condition : member.slot->object.status.conditions) {
-    if (condition.type == kUnfitCondition) since = condition.last_transition.value_or(since);
-  }
-  if (member.slot->unfit == UnfitReason::kLagging) since += SnapshotTime(view);
+  const std::optional<UnfitReason> reason = UnfitReasonOf(member);
+  if (!reason || !view.HasQuorum() || (reason == UnfitReason::kDiskFull && HasSpaceAlarm(view)))
+    return std::nullopt;
+  const auto true_since = [&](const std::vector<api::Condition>& conditions, const char* type) {
+    const api::Condition* condition = TrueCondition(conditions, type);
+    return condition == nullptr ? view.now() : condition->last_transition.value_or(view.now());
+  };
+  Time since = std::max(true_since(member.slot->object.status.conditions, kUnfitCondition),
+                        true_since(view.desired().cluster.status.conditions, "Available"));
+  if (reason == UnfitReason::kLagging) since += SnapshotTime(view);
   return since + std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
 }
 

@@ -45,7 +45,9 @@ std::string FailureEvidence(const View& view, const MemberView& member);
 // Returns when the member's node, or all nodes in its volume's zone, will have been unreachable for
 // repair.nodeLossAfter; nullopt if they are reachable or never count as lost.
 std::optional<Time> NodeLossDue(const View& view, const MemberView& member);
-// Returns when an unfit member will count as failed; nullopt if it is not unfit.
+std::optional<UnfitReason> UnfitReasonOf(const MemberView& member);
+// Returns when an unfit member will count as failed; nullopt if it is fit, or the others are no
+// better.
 std::optional<Time> UnfitDue(const View& view, const MemberView& member);
 // Returns when FailureEvidence() may change just because time passes; nullopt if it will not.
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member);

@@ -142,7 +142,7 @@ api::MemberStatus MakeMemberStatus(const plan::Desired& desired, const plan::Obs
     Conditions conditions(before.conditions, status.observed_generation, now);
     conditions.Set("Ready", status.ready, api::Word(status.phase.value_or(MemberPhase::kPlanned)),
                    status.message);
-    if (const auto reason = member.slot->unfit) {
+    if (const auto reason = plan::UnfitReasonOf(member)) {
       conditions.Set(plan::kUnfitCondition, true, UnfitName(*reason), UnfitExplanation(*reason));
     } else {
       conditions.Remove(plan::kUnfitCondition);

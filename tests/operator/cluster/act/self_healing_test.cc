@@ -260,7 +260,26 @@ TEST_F(UnfitMemberTest, AnUnfitMajorityIsALostQuorumAndNothingIsRemoved) {
   Stall(cluster_, {names_[0], names_[1]});
   RunFor(std::chrono::hours(2));
   EXPECT_EQ(FieldOfCondition(cluster_, "Available", "status"), "False");
-  EXPECT_EQ(PodUidsOf(cluster_), pods);
+  Stall(cluster_, {names_[0]});
+  RunFor(std::chrono::minutes(1));
+  EXPECT_EQ(PodUidsOf(cluster_), pods) << "the last one to recover gets its grace period";
+}
+
+TEST_F(UnfitMemberTest, OneWhoseDiskAloneIsFullIsReplacedEvenIfItExits) {
+  cluster_.after_look = [](plan::Observed& observed) {
+    observed.slots[0].unfit = UnfitReason::kDiskFull;
+  };
+  RunFor({});
+  cluster_.after_look = [this](plan::Observed& observed) {
+    for (plan::Slot& slot : observed.slots) {
+      if (slot.object.meta.name != names_[0] || !slot.pod) continue;
+      slot.server.reset();
+      slot.pod->last_exit.emplace().code = 13;
+    }
+  };
+  RunFor(std::chrono::minutes(5));
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  EXPECT_THAT(cluster_.MemberNames(), testing::Not(testing::Contains(names_[0])));
 }
 
 // ---- rollback
