@@ -219,6 +219,8 @@ class KeyWriter {
         // If the transaction was applied anyway, the next attempt finds its changes.
         ++attempt;
         if (options_.interrupted && options_.interrupted(kAttemptPause)) return Interrupted();
+      } else if (answer.error().code == Code::kResourceExhausted) {
+        return Annotate(answer.error(), "the restore is incomplete; make room, then run it again");
       } else {
         return Annotate(answer.error(),
                         "key " + ToText({KeyAction::kChanged, operations[0].key}).substr(2));

@@ -63,8 +63,9 @@ Result<bool> TryQuotaChange(etcdclient::Client& client, const QuotaChange& chang
     quotas.default_bytes = change.bytes.value_or(0);
   } else if (change.bytes) {
     quotas.prefixes[*change.prefix] = *change.bytes;
-  } else {
-    quotas.prefixes.erase(*change.prefix);
+  } else if (quotas.prefixes.erase(*change.prefix) == 0) {
+    return Error{Code::kNotFound,
+                 "prefix " + strings::Printable(*change.prefix) + " has no quota of its own"};
   }
   etcdserverpb::TxnRequest txn;
   etcdserverpb::Compare& unchanged = *txn.add_compare();

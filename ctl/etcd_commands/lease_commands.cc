@@ -84,13 +84,14 @@ cli::Exit ListLeases(cli::Session& session) {
 cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, LeaseId id) {
   etcdserverpb::LeaseKeepAliveRequest request;
   request.set_id(id.value);
+  // A member that does not respond is left while the lease still has time.
+  std::chrono::milliseconds pause(2000);
   while (true) {
     auto stream = client.Open(etcdclient::kLeaseKeepAlive, {});
     if (!stream.ok()) return cli::Exit::Failed(stream.error());
-    std::chrono::milliseconds pause(0);
     while ((*stream)->Write(request).ok()) {
       etcdserverpb::LeaseKeepAliveResponse response;
-      const auto read = (*stream)->Next(response, std::nullopt);
+      const auto read = (*stream)->Next(response, pause);
       if (!read.ok() || *read != etcdclient::Stream::Read::kMessage) break;
       if (response.ttl() <= 0) {
         session.out() << "lease " << output::ZeroHex(id.value) << " expired or revoked.\n";

@@ -22,6 +22,11 @@ namespace {
 constexpr std::chrono::milliseconds kKeepaliveMin{
     10000};  // etcd closes connections that ping more often
 
+// HTTP/2's REFUSED_STREAM promises that the server has not processed the request.
+constexpr std::string_view kRefusedStream = "RST_STREAM with error code 7";
+constexpr std::string_view kRefusedCall =
+    "the member refused the call and did not apply it; `endpoint status` shows whether it is unfit";
+
 constexpr int kTurns = 16;  // how many closed connections are noticed for certain
 
 // gRPC also writes its errors to stderr, which belongs to our users. So its log is switched off,
@@ -118,6 +123,18 @@ void Drain(grpc::CompletionQueue& queue) {
   }
 }
 
+// Waits by means of gRPC: nothing ever arrives in a queue without calls, so this returns at the
+// deadline.
+void Pause(std::chrono::milliseconds duration) {
+  grpc::CompletionQueue idle;
+  void* tag = nullptr;
+  bool ok = false;
+  idle.AsyncNext(&tag, &ok,
+                 gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
+                              gpr_time_from_millis(duration.count(), GPR_TIMESPAN)));
+  Drain(idle);
+}
+
 void NoticeWhatArrived() {
   grpc::CompletionQueue empty;
   void* tag = nullptr;
@@ -153,13 +170,16 @@ Error ToError(const grpc::Status& status) {
     return {code, "context deadline exceeded"};
   }
   if (code == Code::kCancelled) return {code, "context canceled"};
+  if (code == Code::kUnavailable && status.error_message().ends_with(kRefusedStream))
+    return {code, std::string(kRefusedCall)};
   std::string message = WithWordsOfEtcd(status.error_message());
   message += AdviceFor(message);
   return {code, std::move(message)};
 }
 
 bool MayHaveLeft(const Error& error) {
-  return !error.message.starts_with("failed to connect to all addresses") &&
+  return error.message != kRefusedCall &&
+         !error.message.starts_with("failed to connect to all addresses") &&
          !error.message.starts_with("DNS resolution failed");
 }
 

@@ -25,6 +25,8 @@ Result<std::shared_ptr<grpc::Channel>> MakeChannel(const Options& options,
 // Shuts the queue down and waits until its calls have completed.
 void Drain(grpc::CompletionQueue& queue);
 
+void Pause(std::chrono::milliseconds duration);
+
 // Between calls, no thread reads from the connections. This function handles what has arrived
 // meanwhile, without waiting. Most of all it notices closed connections, because a write sent into
 // one would fail with an unknown outcome.
@@ -41,8 +43,8 @@ Connected AwaitConnection(grpc::Channel& channel, std::chrono::milliseconds time
 // REQUIRES: !status.ok().
 Error ToError(const grpc::Status& status);
 
-// Whether the request may have been sent. False for errors that gRPC gives when there was no
-// connection.
+// Whether the request may have been processed. False for errors that gRPC gives when there was no
+// connection, or when the server refused the stream.
 bool MayHaveLeft(const Error& error);
 
 }  // namespace quorate::etcdclient

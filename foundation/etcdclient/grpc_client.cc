@@ -12,6 +12,7 @@
 #include "foundation/base/etcd_errors.h"
 #include "foundation/etcdclient/connection.h"
 #include "foundation/etcdclient/retry.h"
+#include "foundation/etcdclient/unfit.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -28,22 +29,11 @@ constexpr const char* kBroken =
 // For the server's metrics, which count calls by version.
 constexpr const char* kApiVersion = "3.6.0";
 
-// Waits by means of gRPC: nothing ever arrives in a queue without calls, so this returns at the
-// deadline.
-void Pause(milliseconds duration) {
-  grpc::CompletionQueue idle;
-  void* tag = nullptr;
-  bool ok = false;
-  idle.AsyncNext(&tag, &ok,
-                 gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC),
-                              gpr_time_from_millis(duration.count(), GPR_TIMESPAN)));
-  Drain(idle);
-}
-
 // Whether the error comes from the server, or from the caller's own deadline or cancellation. Other
 // errors concern the connection.
 bool FromServer(const Error& error) {
-  return error.code != Code::kUnavailable || error.message.starts_with("etcdserver: ");
+  return error.code != Code::kUnavailable || error.message.starts_with("etcdserver: ") ||
+         IsFromUnfitMember(error);
 }
 
 Error TimedOut(const Error& last) {
@@ -78,6 +68,7 @@ class GrpcClient::Deadline {
 struct GrpcClient::Attempt {
   std::shared_ptr<grpc::Channel> channel;
   const Deadline& deadline;
+  const std::function<void()>& avoid;  // makes later calls begin with another endpoint
 };
 
 GrpcClient::GrpcClient(Options options)
@@ -98,7 +89,7 @@ Result<std::unique_ptr<Stream>> GrpcClient::Open(const Method& method, const Cal
   // too late to begin again. So always get a new token.
   if (!options_.user.empty()) DropToken();
   const Status done = TryEndpoints(method, options, [&](const Attempt& attempt) -> Status {
-    stream = TRY(OpenStream(attempt.channel, method, MakeMetadata(options)));
+    stream = TRY(OpenStream(attempt.channel, method, MakeMetadata(options), attempt.avoid));
     return {};
   });
   if (!done.ok()) return done.error();
@@ -116,7 +107,7 @@ void GrpcClient::SetEndpoints(std::vector<std::string> endpoints) {
     return std::find(endpoints.begin(), endpoints.end(), known.first) == endpoints.end();
   });
   endpoints_ = std::move(endpoints);
-  preferred_ = 0;
+  *preferred_ = 0;
 }
 
 Result<std::string> GrpcClient::LogIn(const CallOptions& options) {
@@ -139,18 +130,25 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
   Error last{Code::kUnavailable, "no endpoint was tried"};
   bool tried = false;
   for (milliseconds pause = kPauseFirst;; pause = std::min(pause * 2, kPauseMax)) {
-    const std::size_t first = pinned ? 0 : preferred_.load() % candidates.size();
+    const std::size_t first = pinned ? 0 : preferred_->load() % candidates.size();
     for (std::size_t i = 0; i < candidates.size();) {
       const std::size_t index = (first + i) % candidates.size();
       bool sent = false;
-      Status done = TryOne(candidates[index], deadline, sent, attempt);
+      const auto avoid = [preferred = preferred_, pinned, index, count = candidates.size()] {
+        std::size_t expected = index;
+        if (!pinned) preferred->compare_exchange_strong(expected, (index + 1) % count);
+      };
+      Status done = TryOne(candidates[index], deadline, avoid, sent, attempt);
       if (done.ok()) {
-        if (!pinned) preferred_ = index;
+        if (!pinned) *preferred_ = index;
         return {};
       }
-      // The deadline has cut off a further attempt. The error of the attempt before says more than
-      // that.
-      if (tried && done.error().code == Code::kDeadlineExceeded) return TimedOut(last);
+      const Code code = done.error().code;
+      if (code == Code::kUnavailable || code == Code::kDeadlineExceeded) avoid();
+      // If the deadline has cut off a further attempt, the error of the one before says more. But a
+      // write that was sent must not be reported as refused.
+      const bool cut_off = code == Code::kDeadlineExceeded || (!sent && deadline.Passed());
+      if (tried && cut_off && (method.repeatable || !sent)) return TimedOut(last);
       tried = true;
       // Users or roles changed while the request was on its way, so it was refused without effect.
       if (done.error().message == errors::kAuthOldRevision && auth_changes_left-- > 0) {
@@ -169,23 +167,26 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
       ++i;
     }
     if (options.one_round) return last;
-    if (deadline.Passed()) break;
     Pause(deadline.Left(pause));
+    if (deadline.Passed()) break;
   }
   return TimedOut(last);
 }
 
-Status GrpcClient::TryOne(const std::string& endpoint, const Deadline& deadline, bool& sent,
+Status GrpcClient::TryOne(const std::string& endpoint, const Deadline& deadline,
+                          const std::function<void()>& avoid, bool& sent,
                           const std::function<Status(const Attempt&)>& attempt) {
-  const Attempt here{TRY(ChannelFor(endpoint)), deadline};
-  if (AwaitConnection(*here.channel, deadline.Left(options_.dial_timeout)) == Connected::kPending) {
+  const Attempt here{TRY(ChannelFor(endpoint)), deadline, avoid};
+  const Connected connected = AwaitConnection(*here.channel, deadline.Left(options_.dial_timeout));
+  if (connected == Connected::kPending) {
     return Error{Code::kUnavailable, endpoint + ": no connection within the dial timeout"};
   }
   // If connecting was refused, make the call anyway: it fails at once, with the reason.
   Status done = NeedsToken() ? Authenticate(here) : Status();
   if (done.ok()) {
     done = attempt(here);
-    sent = done.ok() || MayHaveLeft(done.error());
+    sent = done.ok() || (done.error().code == Code::kDeadlineExceeded ? connected == Connected::kYes
+                                                                      : MayHaveLeft(done.error()));
   }
   if (done.ok() || FromServer(done.error())) return done;
   return Annotate(done.error(), sent ? endpoint + kBroken : endpoint);

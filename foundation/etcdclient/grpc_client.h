@@ -41,7 +41,8 @@ class GrpcClient final : public Client {
                       const std::function<Status(const Attempt&)>& attempt);
   // Tries one endpoint: connects, gets a token if needed, and runs `attempt`. Sets `sent` if the
   // request may have arrived.
-  Status TryOne(const std::string& endpoint, const Deadline& deadline, bool& sent,
+  Status TryOne(const std::string& endpoint, const Deadline& deadline,
+                const std::function<void()>& avoid, bool& sent,
                 const std::function<Status(const Attempt&)>& attempt);
   Status CallOnce(const Attempt& attempt, const Method& method, const Metadata& metadata,
                   const google::protobuf::MessageLite& request,
@@ -61,7 +62,9 @@ class GrpcClient final : public Client {
   std::map<std::string, std::shared_ptr<grpc::Channel>> channels_ QUORATE_GUARDED_BY(mutex_);
   std::string token_ QUORATE_GUARDED_BY(mutex_);  // from the options, or from the last login
   bool authentication_off_ QUORATE_GUARDED_BY(mutex_) = false;
-  std::atomic<std::size_t> preferred_ = 0;  // index of the endpoint that answered last
+  // The index of the endpoint to try first. Streams change it too, and may outlive the client.
+  const std::shared_ptr<std::atomic<std::size_t>> preferred_ =
+      std::make_shared<std::atomic<std::size_t>>(0);
 };
 
 }  // namespace quorate::etcdclient

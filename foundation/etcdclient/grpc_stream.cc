@@ -22,10 +22,11 @@ void* TagOf(Operation operation) {
 
 class GrpcStream final : public Stream {
  public:
-  explicit GrpcStream(std::shared_ptr<grpc::Channel> channel)
-      : channel_(std::move(channel)), stub_(channel_) {}
+  GrpcStream(std::shared_ptr<grpc::Channel> channel, std::function<void()> unavailable)
+      : unavailable_(std::move(unavailable)), channel_(std::move(channel)), stub_(channel_) {}
 
   ~GrpcStream() override {
+    if (unanswered_ && reading_) unavailable_();
     context_.TryCancel();
     Drain(queue_);
   }
@@ -45,6 +46,7 @@ class GrpcStream final : public Stream {
         grpc::GenericSerialize<grpc::ProtoBufferWriter, google::protobuf::MessageLite>(
             message, &bytes, &own);
     if (!packed.ok()) return ToError(packed);
+    unanswered_ = true;
     call_->Write(bytes, TagOf(Operation::kWrite));
     if (!Await(Operation::kWrite)) return Over();
     return {};
@@ -109,6 +111,7 @@ class GrpcStream final : public Stream {
   void NoteRead(void* tag, bool ok) {
     CHECK(tag == TagOf(Operation::kRead));
     reading_ = false;
+    unanswered_ = false;
     read_ = ok;
   }
 
@@ -131,11 +134,13 @@ class GrpcStream final : public Stream {
       finished_ = true;
       call_->Finish(&status_, TagOf(Operation::kFinish));
       Await(Operation::kFinish);
+      if (status_.error_code() == grpc::StatusCode::UNAVAILABLE) unavailable_();
     }
     if (status_.ok()) return {};
     return ToError(status_);
   }
 
+  const std::function<void()> unavailable_;
   std::shared_ptr<grpc::Channel> channel_;
   grpc::GenericStub stub_;
   grpc::ClientContext context_;
@@ -143,6 +148,7 @@ class GrpcStream final : public Stream {
   std::unique_ptr<grpc::GenericClientAsyncReaderWriter> call_;
   grpc::ByteBuffer incoming_;
   bool reading_ = false;
+  bool unanswered_ = false;  // nothing has arrived since the last Write
   // A completed read whose result no Next has taken: true with a message, false at the end.
   std::optional<bool> read_;
   bool finished_ = false;
@@ -152,8 +158,9 @@ class GrpcStream final : public Stream {
 }  // namespace
 
 Result<std::unique_ptr<Stream>> OpenStream(std::shared_ptr<grpc::Channel> channel,
-                                           const Method& method, const Metadata& metadata) {
-  auto stream = std::make_unique<GrpcStream>(std::move(channel));
+                                           const Method& method, const Metadata& metadata,
+                                           std::function<void()> unavailable) {
+  auto stream = std::make_unique<GrpcStream>(std::move(channel), std::move(unavailable));
   TRY(stream->Start(method, metadata));
   return std::unique_ptr<Stream>(std::move(stream));
 }

@@ -5,6 +5,7 @@
 // later Next takes the result.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -23,7 +24,11 @@ using Metadata = std::map<std::string, std::string>;
 
 // Starts the call and waits until it has reached the server. If the server refuses the call, the
 // first Next may be what returns that error.
+//
+// `unavailable` runs if the stream fails with Unavailable, or is destroyed while the caller has
+// waited in vain for the response to a request.
 Result<std::unique_ptr<Stream>> OpenStream(std::shared_ptr<grpc::Channel> channel,
-                                           const Method& method, const Metadata& metadata);
+                                           const Method& method, const Metadata& metadata,
+                                           std::function<void()> unavailable);
 
 }  // namespace quorate::etcdclient

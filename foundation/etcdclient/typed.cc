@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/unfit.h"
 
 namespace quorate::etcdclient {
 
@@ -38,22 +39,24 @@ Result<RangeResponse> Client::Range(const RangeRequest& request, const CallOptio
 
 Result<RangeResponse> Client::RangeStream(const RangeRequest& request, const CallOptions& options) {
   const TimeLeft left(options);
-  auto stream = TRY(Open(kRangeStream, options));
-  TRY(stream->Write(request));
-  TRY(stream->CloseWrites());
-  RangeResponse response;
-  RangeStreamResponse part;
-  for (;;) {
-    switch (TRY(stream->Next(part, left.Now()))) {
-      case Stream::Read::kMessage:
-        response.MergeFrom(part.range_response());
-        break;
-      case Stream::Read::kTimeout:
-        return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
-      case Stream::Read::kEnd:
-        return response;
+  return RepeatWhileUnfit(options, [&]() -> Result<RangeResponse> {
+    auto stream = TRY(Open(kRangeStream, options));
+    TRY(stream->Write(request));
+    TRY(stream->CloseWrites());
+    RangeResponse response;
+    RangeStreamResponse part;
+    for (;;) {
+      switch (TRY(stream->Next(part, left.Now()))) {
+        case Stream::Read::kMessage:
+          response.MergeFrom(part.range_response());
+          break;
+        case Stream::Read::kTimeout:
+          return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
+        case Stream::Read::kEnd:
+          return response;
+      }
     }
-  }
+  });
 }
 
 Result<PutResponse> Client::Put(const PutRequest& request, const CallOptions& options) {
@@ -115,18 +118,20 @@ Result<LeaseKeepAliveResponse> Client::LeaseKeepAlive(LeaseId id, const CallOpti
   LeaseKeepAliveRequest request;
   request.set_id(id.value);
   const TimeLeft left(options);
-  auto stream = TRY(Open(kLeaseKeepAlive, options));
-  TRY(stream->Write(request));
-  LeaseKeepAliveResponse response;
-  switch (TRY(stream->Next(response, left.Now()))) {
-    case Stream::Read::kMessage:
-      return response;
-    case Stream::Read::kTimeout:
-      return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
-    case Stream::Read::kEnd:
-      break;
-  }
-  return Error{Code::kUnavailable, "lease keep alive: the stream ended without an answer"};
+  return RepeatWhileUnfit(options, [&]() -> Result<LeaseKeepAliveResponse> {
+    auto stream = TRY(Open(kLeaseKeepAlive, options));
+    TRY(stream->Write(request));
+    LeaseKeepAliveResponse response;
+    switch (TRY(stream->Next(response, left.Now()))) {
+      case Stream::Read::kMessage:
+        return response;
+      case Stream::Read::kTimeout:
+        return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
+      case Stream::Read::kEnd:
+        break;
+    }
+    return Error{Code::kUnavailable, "lease keep alive: the stream ended without an answer"};
+  });
 }
 
 Result<MemberListResponse> Client::MemberList(bool linearizable, const CallOptions& options) {

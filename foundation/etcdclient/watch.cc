@@ -5,6 +5,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/unfit.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -56,7 +57,8 @@ Result<std::optional<etcdserverpb::WatchResponse>> Watch::Next(
     etcdserverpb::WatchResponse response;
     auto read = stream_->Next(response, timeout);
     if (cancelled_) return Error{Code::kCancelled, "context canceled"};
-    if (!read.ok() && (!Broke(read.error()) || options_.require_leader)) {
+    if (!read.ok() && !IsFromUnfitMember(read.error()) &&
+        (!Broke(read.error()) || options_.require_leader)) {
       return std::move(read).error();
     }
     if (!read.ok() || *read == Stream::Read::kEnd) {
@@ -84,6 +86,10 @@ void Watch::Cancel() {
 }
 
 Status Watch::Reopen() {
+  return RepeatWhileUnfit(options_, [this] { return OpenOnce(); });
+}
+
+Status Watch::OpenOnce() {
   auto opened = TRY(client_.Open(kWatch, options_));
   {
     const std::lock_guard lock(stream_mutex_);

@@ -59,6 +59,7 @@ class Watch {
 
   // Opens a new stream and waits until the server has confirmed the watch.
   Status Reopen();
+  Status OpenOnce();
   // Notes the revision that the watch has reached, and prepares the response for Next. Joins the
   // fragments of a response first.
   void Take(etcdserverpb::WatchResponse response);

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <csignal>
 
 #include "foundation/base/digest.h"
 #include "foundation/etcdclient/client.h"
@@ -202,6 +203,29 @@ TEST_F(LiveTest, FailsOverToAnEndpointThatLives) {
   request.set_key("k");
   EXPECT_TRUE(client->Put(request).ok());
   EXPECT_LT(std::chrono::steady_clock::now() - begin, seconds(20)) << "a refusal is no timeout";
+}
+
+TEST_F(LiveTest, LeavesAMemberThatStopsResponding) {
+  const test::ScratchDirectory scratch;
+  const std::string url = "http://127.0.0.1:" + std::to_string(test::FreePort());
+  const test::ChildProcess frozen(
+      {Part("etcd"), "--data-dir=" + scratch.path() + "/data", "--listen-client-urls=" + url,
+       "--advertise-client-urls=" + url, "--listen-peer-urls=http://127.0.0.1:0"},
+      scratch.path() + "/log");
+  ASSERT_TRUE(client_->MemberList(true, {.endpoint = url, .timeout = seconds(30)}).ok());
+  const Options both{.endpoints = {url, etcd_->endpoint()}, .dial_timeout = seconds(20)};
+  const auto renewing = MakeClient(both).value();
+  const auto listing = MakeClient(both).value();
+  ASSERT_TRUE(renewing->LeaseKeepAlive(LeaseId{1}).ok());
+  ASSERT_TRUE(listing->MemberList(false).ok());
+  frozen.Signal(SIGSTOP);
+
+  // The signal takes a moment.
+  while (renewing->LeaseKeepAlive(LeaseId{1}, {.timeout = milliseconds(300)}).ok()) {
+  }
+  EXPECT_TRUE(renewing->LeaseKeepAlive(LeaseId{1}).ok());
+  EXPECT_FALSE(listing->MemberList(false, {.timeout = milliseconds(300)}).ok());
+  EXPECT_TRUE(listing->MemberList(false).ok());
 }
 
 TEST_F(LiveTest, AuthenticatesAndRenewsATokenTheServerForgot) {

@@ -106,5 +106,13 @@ TEST(ToErrorTest, AConnectionThatTlsPreventsComesWithAdvice) {
             "Socket closed");
 }
 
+TEST(ToErrorTest, OnlyARefusedStreamCountsAsNotProcessed) {
+  const auto reset = [](const std::string& code) {
+    return ToError({grpc::StatusCode::UNAVAILABLE, "Received RST_STREAM with error code " + code});
+  };
+  EXPECT_FALSE(MayHaveLeft(reset("7")));
+  EXPECT_TRUE(MayHaveLeft(reset("2")));
+}
+
 }  // namespace
 }  // namespace quorate::etcdclient

@@ -8,6 +8,8 @@
 #include <memory>
 #include <utility>
 
+#include "foundation/base/unfit_reason.h"
+
 namespace quorate::etcdclient {
 namespace {
 
@@ -48,6 +50,10 @@ class ScriptedClient final : public Client {
     return Error{Code::kUnimplemented, "not in this script"};
   }
   Result<std::unique_ptr<Stream>> Open(const Method&, const CallOptions&) override {
+    if (unfit_members > 0) {
+      --unfit_members;
+      return Error{Code::kUnavailable, UnfitTag(UnfitReason::kDiskStalled)};
+    }
     if (streams.empty()) return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
     Script next = std::move(streams.front());
     streams.pop_front();
@@ -56,6 +62,7 @@ class ScriptedClient final : public Client {
   std::vector<std::string> endpoints() const override { return {}; }
   void SetEndpoints(std::vector<std::string>) override {}
 
+  int unfit_members = 0;
   std::deque<Script> streams;
   std::vector<std::int64_t> starts;  // start_revision of each create request
 };
@@ -151,6 +158,15 @@ TEST(WatchTest, AProgressNoticeMovesTheResumePoint) {
   ASSERT_TRUE((*watch)->Next(milliseconds(10)).ok());
   EXPECT_EQ(NextRevision(**watch), 31);
   EXPECT_EQ(client.starts, (std::vector<std::int64_t>{0, 31}));
+}
+
+TEST(WatchTest, ResumesPastUnfitMembers) {
+  ScriptedClient client;
+  client.streams = {{Created(5), Event(6)}, {Created(7), Event(7)}};
+  const auto watch = Watch::Start(client, {}).value();
+  EXPECT_EQ(NextRevision(*watch), 6);
+  client.unfit_members = 2;
+  EXPECT_EQ(NextRevision(*watch), 7);
 }
 
 }  // namespace

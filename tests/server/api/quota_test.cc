@@ -26,8 +26,8 @@ class PrefixQuotaTest : public testing::Test {
     ASSERT_EQ(Put(kQuotasKey, settings), "ok");
     Wait(1);
   }
-  void Wait(int seconds) {
-    for (int i = 0; i < seconds; ++i) {
+  void Wait(int ticks) {
+    for (int i = 0; i < ticks; ++i) {
       member_.node.clock().Advance(std::chrono::seconds(1));
       state_.quotas.Tick(state_);
       member_.node.Run();
