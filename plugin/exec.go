@@ -152,7 +152,7 @@ func topCommand(s *session) *cobra.Command {
 	passed.String("prefix", "", "Only keys with this prefix, grouped by their next path segment")
 	passed.Int("limit", 10, "The maximum number of rows in each table")
 	passed.String("sort", "requests", "The order of the load: requests, writes, reads or bytes")
-	passed.String("show", "", "The tables to show: size, prefixes, keys, users, clients, slow, watchers")
+	passed.String("show", "", "The tables to show: size, quotas, prefixes, keys, users, clients, slow, watchers")
 	passed.StringP("output", "o", "", "The output format: json")
 	cmd.Flags().AddFlagSet(passed)
 	cmd.Flags().BoolVar(&once, "once", false, "Print once, even on a terminal")
@@ -164,11 +164,16 @@ func topCommand(s *session) *cobra.Command {
 				command = append(command, "--"+strings.Replace(f.Name, "output", "write-out", 1)+"="+f.Value.String())
 			}
 		})
-		render := func() (string, error) { return runTop(ctx, c, args[0], command) }
 		if s.outIsTerminal && !once && !passed.Changed("output") {
-			return s.repeat(ctx, interval, render)
+			return s.repeat(ctx, interval, func() (string, error) {
+				text, err := runTop(ctx, c, args[0], command)
+				if _, partial := err.(exitCode); partial && text != "" {
+					return text, nil
+				}
+				return text, err
+			})
 		}
-		text, err := render()
+		text, err := runTop(ctx, c, args[0], command)
 		fmt.Fprint(s.out, text)
 		return err
 	})
@@ -195,7 +200,8 @@ func runTop(ctx context.Context, c *client, name string, command []string) (stri
 	}
 	var out, problems strings.Builder
 	err = c.execInMember(ctx, pod, command, remotecommand.StreamOptions{Stdin: input, Stdout: &out, Stderr: &problems})
-	if _, failed := err.(exitCode); failed {
+	// If only some members have failed, the output names them.
+	if _, failed := err.(exitCode); failed && problems.Len() > 0 {
 		err = fmt.Errorf("quoratectl top: %s", strings.TrimSpace(problems.String()))
 	}
 	return out.String(), err
