@@ -99,8 +99,10 @@ func jsonWriters(count int) step {
 
 // openCalls keeps 10,000 puts of 100 kB in flight on one member. Their first 64 KiB exceed its memory, so it may close
 // connections.
-func openCalls(r *run, member *cluster.Member) error {
-	puts := r.addGoal("puts", 500)
+type openCalls struct{ minimum int }
+
+func (o openCalls) start(r *run, member *cluster.Member) error {
+	puts := r.addGoal("puts", o.minimum)
 	for range 20 {
 		conn := r.newGreedyConn(member)
 		for i := range 500 {

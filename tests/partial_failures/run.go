@@ -60,7 +60,7 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	options.Members = cmp.Or(s.members, *members)
 	options.MemoryBytes = cmp.Or(s.memoryBytes, 512*MiB)
 	options.RoundTrip = cmp.Or(s.roundTrip, *roundTrip)
-	options.Relays = s.relays || options.RoundTrip > 0
+	options.FaultyLinks = s.relays
 	options.Disk = s.disk
 	options.QuotaBytes = cmp.Or(s.quotaBytes, 8<<30)
 	options.TLS = *useTLS

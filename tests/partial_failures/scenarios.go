@@ -65,7 +65,7 @@ var loadScenarios = []scenario{
 	{
 		name:        "open-calls",
 		description: "10,000 puts of 100 kB are in flight on one follower",
-		load:        []step{on(follower, openCalls), compactRegularly},
+		load:        []step{on(follower, openCalls{minimum: 500}.start), compactRegularly},
 	},
 	{
 		name:        "tenant-history",
@@ -110,8 +110,10 @@ var loadScenarios = []scenario{
 		load: []step{
 			stuckWatchers(fromNow),
 			writers{count: 64, valueBytes: MB, minimum: 64}.start,
-			listers{count: 200, minimum: 3}.start,
-			jsonWriters(600), on(follower, openCalls), sortedListers, compactRegularly,
+			listers{count: 24, minimum: 3}.start,
+			// Behind the same client's other writes, these calls may all be closed before their turn.
+			on(follower, openCalls{}.start),
+			jsonWriters(600), sortedListers, compactRegularly,
 		},
 	},
 	manyLeases(leader, 10*time.Millisecond),

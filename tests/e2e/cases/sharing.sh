@@ -77,13 +77,13 @@ refuses "a new object beyond the quota" 'quota exceeded for prefix /tenant-a/.* 
 tenant a $MAPS/changed -X PATCH -H 'Content-Type: application/merge-patch+json' -d '{"data": {"v": "very bad"}}' >/dev/null
 tenant a $MAPS/deleted -X DELETE >/dev/null
 stop flood{1..4}
-expect_match "top" '21 MB .* /tenant-a/' "$(kn exec "$(leader_pod shared)" -- quoratectl top --show quotas)"
+expect_match "top" '21 MB .* /tenant-a/' "$(quorate top shared --show quotas)"
 expect_equal "alarms" "" "$(quorate etcdctl shared --root alarm list)"
 
 tell "--- the operator replaces the member"
 kn patch etcdcluster shared --type=merge -p '{"spec": {"repair": {"gracePeriod": "30s"}}}' >/dev/null
-pod_gone() { ! member_pods shared | grep -x "$stalled"; }
-wait_for "the pod of $stalled is gone" 120 pod_gone
+# Its pod cannot end while the syncs hang.
+wait_for "three members are ready again" 120 eval 'kn get etcdcluster shared | grep " 3/3 "'
 stop stall
 wait_ready shared 3
 expect_match "the reason for the replacement" 'it stayed unfit' "$(look events '.items[].message')"

@@ -21,7 +21,7 @@ type Options struct {
 	TLS         bool  // mutual TLS for clients and peers
 	QuotaBytes  int64
 	Disk        DiskKind
-	Relays      bool          // members connect through relays
+	FaultyLinks bool          // see Cluster.Link
 	RoundTrip   time.Duration // that the relays add
 	Cgroups     *Cgroups
 	OnExit      func(error) // called from any goroutine when a member exits unexpectedly
@@ -87,7 +87,7 @@ func (c *Cluster) startMember(i int) error {
 	}
 	member.command = c.commandLine(i, member)
 	c.Members = append(c.Members, member)
-	if c.options.Relays {
+	if c.usesRelays() {
 		listener, err := net.Listen("tcp", address(relayPort+i))
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (c *Cluster) url(port int) string {
 }
 
 func (c *Cluster) advertisedPeerURL(i int) string {
-	if c.options.Relays {
+	if c.usesRelays() {
 		return c.url(relayPort + i)
 	}
 	return c.url(peerPort + i)

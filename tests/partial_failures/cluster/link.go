@@ -19,7 +19,7 @@ type Link struct {
 	busy           sync.Mutex
 }
 
-// Link has an effect only with Options.Relays.
+// Link has an effect only with Options.FaultyLinks.
 func (c *Cluster) Link(from, to *Member) *Link {
 	link, _ := c.links.LoadOrStore([2]*Member{from, to}, &Link{})
 	return link.(*Link)

@@ -22,6 +22,10 @@ type chunk struct {
 	due  time.Time
 }
 
+func (c *Cluster) usesRelays() bool {
+	return c.options.FaultyLinks || c.options.RoundTrip > 0
+}
+
 func (r *relay) accept() {
 	for {
 		caller, err := r.listener.Accept()
@@ -33,18 +37,22 @@ func (r *relay) accept() {
 }
 
 func (r *relay) connect(caller net.Conn) {
-	from := r.cluster.findCaller(caller)
-	if from == nil {
-		caller.Close()
-		return
+	in, out := &Link{}, &Link{}
+	if r.cluster.options.FaultyLinks { // the search takes long beside thousands of client connections
+		from := r.cluster.findCaller(caller)
+		if from == nil {
+			caller.Close()
+			return
+		}
+		in, out = r.cluster.Link(from, r.member), r.cluster.Link(r.member, from)
 	}
 	member, err := net.Dial("tcp", r.target)
 	if err != nil {
 		caller.Close()
 		return
 	}
-	go r.forward(caller, member, r.cluster.Link(from, r.member))
-	r.forward(member, caller, r.cluster.Link(r.member, from))
+	go r.forward(caller, member, in)
+	r.forward(member, caller, out)
 }
 
 func (r *relay) forward(from, to net.Conn, link *Link) {
