@@ -52,16 +52,17 @@ class Gateway {
       : methods_(methods), options_(std::move(options)) {}
 
   void Serve(ExchangePtr exchange) const {
-    if (http::AsksForWebSocket(exchange->request())) {
+    const bool is_websocket = http::AsksForWebSocket(exchange->request());
+    if (is_websocket) {
       exchange = http::AcceptWebSocket(exchange, options_.message_bytes_max * kJsonBytesPerByte);
       if (exchange == nullptr) return;
     }
-    const Status served = TryToServe(exchange);
+    const Status served = TryToServe(exchange, is_websocket);
     if (!served.ok()) exchange->Respond(ErrorResponse(served.error()));
   }
 
  private:
-  Status TryToServe(const ExchangePtr& exchange) const {
+  Status TryToServe(const ExchangePtr& exchange, bool is_websocket) const {
     const http::HttpRequest& request = exchange->request();
     const auto& tls = exchange->connection().tls();
     if (tls && !tls->common_name.empty() && options_.certificates_name_users()) {
@@ -84,12 +85,12 @@ class Gateway {
           .counters = method->second.counters.get(),
           .timed = options_.time_calls,
           .deadline = deadline},
-         method->second);
+         method->second, is_websocket);
     return {};
   }
 
   // The router, and so the method, outlives the request.
-  void Call(CallStart start, const rpc::Router::Method& method) const {
+  void Call(CallStart start, const rpc::Router::Method& method, bool is_websocket) const {
     const std::size_t bytes_max = options_.message_bytes_max;
     const std::size_t json_bytes_max = bytes_max * kJsonBytesPerByte;
     if (start.route->type->client_streaming()) {
@@ -97,19 +98,21 @@ class Gateway {
                             {.json_bytes_max = json_bytes_max, .message_bytes_max = bytes_max});
     }
     const ExchangePtr exchange = start.exchange;
-    ReadBudgetedBody(
-        exchange, json_bytes_max, options_.request_pool.get(),
-        [start = std::move(start), &method, bytes_max](
-            const Result<std::string>& body, const budget::ReservationPtr& memory) mutable {
-          if (method.unary && !method.endless) start.request_memory = memory;
-          auto message = body.ok() ? OnlyMessage(*body, *start.route, bytes_max) : body;
-          if (!message.ok()) return start.exchange->Respond(ErrorResponse(message.error()));
-          if (method.unary) {
-            CallUnary(start, method.unary, std::move(*message));
-          } else {
-            CallServerStream(start, method.streaming, std::move(*message));
-          }
-        });
+    auto run = [start = std::move(start), &method, bytes_max](
+                   const Result<std::string>& body,
+                   const budget::ReservationPtr& memory = nullptr) mutable {
+      if (method.unary && !method.endless) start.request_memory = memory;
+      auto message = body.ok() ? OnlyMessage(*body, *start.route, bytes_max) : body;
+      if (!message.ok()) return start.exchange->Respond(ErrorResponse(message.error()));
+      if (method.unary) {
+        CallUnary(start, method.unary, std::move(*message));
+      } else {
+        CallServerStream(start, method.streaming, std::move(*message));
+      }
+    };
+    // A WebSocket has no end of the body: its first message is the request, and arrives whole.
+    if (is_websocket) return exchange->ReadBody(json_bytes_max, std::move(run));
+    ReadBudgetedBody(exchange, json_bytes_max, options_.request_pool.get(), std::move(run));
   }
 
   const rpc::Router& methods_;
