@@ -93,6 +93,12 @@ verify_database_full() { greets; key put writes "go on"; }
 break_slow_cluster() { three; }
 verify_slow_cluster() { greets; grep -q 'log level' "$DATA"/m?.log; }
 
+# While the others are frozen, m3 is as if cut off.
+signal_others() { cat "$DATA"/m[12].pid | xargs kill "-$1"; }
+is_unfit() { ETCDCTL_ENDPOINTS=http://$NET.3:$CLIENT key endpoint status | grep unfit:; }
+break_unfit_member() { export no_proxy='*'; three; signal_others STOP; await is_unfit; }
+verify_unfit_member() { signal_others CONT; await curl --fail "http://$NET.3:$CLIENT/readyz"; greets; }
+
 break_data_corruption() {
   three
   end 3
