@@ -105,6 +105,8 @@ wait_for "the user is ready" 60 user_is_ready
 [ "$(status_of shop .metadata.uid)" != "$uid" ] || fail "the EtcdCluster still has its old UID"
 expect_equal "the member" "$member" "$(member_pods shop)"
 expect_equal "the CA and the passwords" "$credentials_before" "$(credentials)"
+# This test connects by IP address. A pod that has started before the new certificate gets it with the kubelet's next sync.
+wait_for "the certificate names the Service's new address" 120 as_user get /orders/1
 expect_equal "the newest key" after-the-backup "$(as_user get /orders/2 --print-value-only)"
 expect_equal "the backup and the task" "$outcomes_before" "$(outcomes)"
 for owned in "pods/$member" "etcdmembers/$member" services/shop-client services/shop-peer; do

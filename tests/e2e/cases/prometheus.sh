@@ -41,11 +41,13 @@ URL=http://$(listen_address)
 
 start_minio
 apply_store store
-apply_cluster c 3 '{"archive": {"storeRef": {"name": "store"}, "interval": "1s"}, "config": {"extraArgs": {"metrics": "extensive"}}}'
+apply_cluster c 3 '{"archive": {"storeRef": {"name": "store"}, "interval": "1s"}, "config": {"extraArgs": {"metrics": "extensive"}},
+  "quotas": {"prefixes": [{"prefix": "/tenant/", "limit": "1Mi"}]}}'
 kn apply -f - >/dev/null <<<'{"apiVersion": "quorate.dev/v1alpha1", "kind": "EtcdBackupSchedule", "metadata": {"name": "s"},
   "spec": {"clusterRef": {"name": "c"}, "storeRef": {"name": "store"}, "schedule": "0 3 1 1 *"}}'
 wait_ready c 3 120
 wait_for "Prometheus scrapes three members" 60 has_data "count(up{job=\"etcd/$NS/c\"} == 1) == 3"
+ectl c put /tenant/key value >/dev/null
 start_writer c
 follow troubleshoot/backup-alerts -e 's/ orders\b/ c/'
 
