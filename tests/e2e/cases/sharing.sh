@@ -5,7 +5,7 @@
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 "$ROOT/deploy/packages.sh" strace >&2
-declare -A PORTS PIDS
+declare -gA PORTS PIDS
 MAPS=/api/v1/namespaces/default/configmaps
 stop() { local name; for name in "$@"; do kill -9 "${PIDS[$name]}" 2>/dev/null || true; unset "PIDS[$name]"; done; }
 tidy_up() { stop "${!PIDS[@]}"; }
