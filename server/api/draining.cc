@@ -46,7 +46,7 @@ bool IsStillServed(const fitness::Verdict& verdict, const rpc::Call& call, Serve
     return true;
   if (verdict.loop_blocked) return false;
   if (served == Served::kByAnyMember || BeginsWithAny(call.path(), kAboutThisMember)) return true;
-  // Whoever frees the space must be able to log in.
+  // An administrator must be able to log in to free the space.
   return verdict.unfit == UnfitReason::kDiskFull && BeginsWithAny(call.path(), kAdministration);
 }
 

@@ -64,6 +64,7 @@ flood() { tenant a $MAPS --json "@$LOGS/flood.json"; }
 stalled=$(leader_pod shared)
 strace -f -qq -o /dev/null -e trace=fsync,fdatasync -e inject=fsync,fdatasync:delay_enter=1800s -p "$(container_pid "$stalled")" &
 started stall
+# These writes are refused once the quota is full. is_full checks that enough of them have succeeded.
 for i in {1..4}; do
   while :; do flood >/dev/null 2>&1 || true; done &
   started "flood$i"
