@@ -9,7 +9,7 @@ struct UnfitText {
 };
 
 constexpr std::array<UnfitText, kUnfitReasons.size()> kUnfitTexts = {{
-    {"DiskStalled", "its disk does not complete writes"},
+    {"DiskStalled", "its disk does not complete writes or reads"},
     {"LoopBlocked", "its Raft loop is blocked, probably by its disk"},
     {"NoLeader", "it cannot reach a leader"},
     {"Lagging", "it lags behind the leader"},

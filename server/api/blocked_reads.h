@@ -1,4 +1,4 @@
-// BlockedReads: owns the reads that wait for memory or for their client.
+// BlockedReads: owns the reads that wait for memory, the reader pool or their client.
 //
 // Each is also resumed a few times a second, to notice that its call is cancelled or that a
 // snapshot needs the store.

@@ -117,7 +117,7 @@ class Environment {
   // Call on the raft+apply loop.
   virtual void StreamSnapshot(std::shared_ptr<SnapshotSink> sink) = 0;
 
-  // Hashes all that a snapshot has now (snapshot/content_hash.h), between other work. Call on the
+  // Hashes all that a snapshot has now (snapshot/content_hash.h), on the reader pool. Call on the
   // raft+apply loop, where `done` is called as well.
   virtual void HashContent(std::function<void(Result<std::uint32_t>)> done) = 0;
 

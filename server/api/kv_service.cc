@@ -36,15 +36,12 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
   const Status allowed = state.auth_store().CheckAccess(
       *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
   if (!allowed.ok()) return call->Fail(allowed.error());
-  if (request.range_end().empty()) {
-    Result<std::string> answer = state.applier->reads().Range(request, state.node->term());
-    if (!answer.ok() || TryHoldSmallRead(state, *call, *caller, answer->size())) {
-      return call->Answer(std::move(answer));
-    }
+  if (auto answer = state.applier->reads().TryGet(request, state.node->term())) {
+    if (TryHoldSmallRead(state, *call, *caller, answer->size()))
+      return call->Reply(std::move(*answer));
   }
   auto task = state.applier->reads().StartRange(request, state.node->term());
   if (!task.ok()) return call->Fail(task.error());
-  (*task)->AllowLazy();
   AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller),
                  /*single_key=*/request.range_end().empty());
 }

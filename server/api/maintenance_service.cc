@@ -9,6 +9,7 @@
 #include "server/api/caller_identity.h"
 #include "server/api/client_snapshot_stream.h"
 #include "server/api/gate.h"
+#include "server/api/read_queue.h"
 #include "server/apply/request.h"
 #include "server/membership/downgrade.h"
 #include "server/membership/version.h"
@@ -16,18 +17,8 @@
 namespace quorate::server::api {
 namespace {
 
-constexpr std::size_t kHashRowsPerTurn = 2000;
-constexpr std::size_t kHashBytesPerTurn = std::size_t{512} << 10;
-
-void ContinueHash(const State& state, std::shared_ptr<mvcc::HashTask> task,
-                  std::function<void(Result<HashKv>)> done) {
-  const Result<bool> finished = task->Step({kHashRowsPerTurn, kHashBytesPerTurn});
-  if (!finished.ok()) return done(finished.error());
-  if (*finished) return done(task->result());
-  state.OnLoop([task = std::move(task), done = std::move(done)](const State& later) mutable {
-    ContinueHash(later, std::move(task), std::move(done));
-  });
-}
+constexpr std::size_t kHashRowsPerJob = 2000;
+constexpr std::size_t kHashBytesPerJob = std::size_t{512} << 10;
 
 void Alarm(const Context& context, const CallPtr& call, const etcdserverpb::AlarmRequest& request) {
   const auto propose = [&context, call, request] {
@@ -249,11 +240,16 @@ void ComputeHashKv(const State& state, Revision at, std::function<void(Result<Ha
   }
   Result<std::unique_ptr<mvcc::HashTask>> task = state.store->StartHash(at);
   if (!task.ok()) return done(task.error());
-  ContinueHash(state, std::move(*task),
-               [&state, done = std::move(done), began = state.clock->Now()](Result<HashKv> hash) {
-                 state.usage.kv_hashes.Observe(state.clock->Now() - began);
-                 done(std::move(hash));
-               });
+  ReadQueue::Run(
+      state, budget::kServerFlow,
+      [hash = std::shared_ptr(std::move(*task)), done = std::move(done),
+       began = state.clock->Now()](const State& now, mvcc::ReadBudget& budget) {
+        const Result<bool> finished = hash->Step({kHashRowsPerJob, kHashBytesPerJob}, budget);
+        if (finished.ok() && !*finished) return false;
+        now.usage.kv_hashes.Observe(now.clock->Now() - began);
+        done(finished.ok() ? Result<HashKv>(hash->result()) : finished.error());
+        return true;
+      });
 }
 
 }  // namespace quorate::server::api

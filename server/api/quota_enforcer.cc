@@ -131,8 +131,8 @@ QuotaEnforcer::Permit QuotaEnforcer::MakePermit(const quota::WriteCosts& costs) 
 }
 
 void QuotaEnforcer::Refresh(const State& state) {
-  const auto latest = state.store->Latest(kQuotasKey);
-  const Revision revision = latest ? latest->id.main : Revision{};
+  const auto latest = state.store->StateOf(kQuotasKey, state.store->revision());
+  const Revision revision = latest ? latest->stamp.main() : Revision{};
   const bool has_changed = revision != settings_revision_;
   if (has_changed) {
     const Result<std::string> text = ReadQuotasKey(*state.store);

@@ -79,18 +79,22 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
 
     Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
       if (!TRY(task_->Measure(slice))) return std::optional<Need>();
+      if (task_->bytes() > mvcc::kAnswerBytesMax) {
+        return mvcc::AnswerTooLarge(task_->bytes(), mvcc::kAnswerBytesMax);
+      }
       return std::optional(Need{.bytes = task_->bytes()});
     }
     Result<Progress> Write(mvcc::ReadBudget& slice) override {
-      if (!TRY(task_->Step(slice))) return Progress::kMore;
+      if (!TRY(task_->Write(slice, body_))) return Progress::kMore;
       if (auto memory = TakeMemory()) reader_->memory_ = std::move(memory);
-      reader_->Take(state(), task_->Take());
+      reader_->Take(state(), task_->Take(), std::move(body_));
       return Progress::kDone;
     }
     void Fail(Error error) override { reader_->stream_->Finish(std::move(error)); }
 
     const std::shared_ptr<PageReader> reader_;
     const std::unique_ptr<mvcc::RangeTask> task_;
+    mvcc::Rope body_;
   };
 
   // A target without an order means ascending. Such a range cannot be continued at a key.
@@ -111,19 +115,19 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     std::make_shared<Page>(state, shared_from_this(), std::move(*page))->Run();
   }
 
-  void Take(const State& state, mvcc::RangeAnswer page) {
+  void Take(const State& state, mvcc::RangeAnswer page, mvcc::Rope body) {
     // The caller's permissions can have changed since the stream began.
     const Status unchanged = state.auth_store().CheckUnchanged(caller_);
     if (!unchanged.ok()) return stream_->Finish(unchanged);
     if (revision_ == Revision{}) revision_ = page.revision;
     if (request_.revision() <= 0) request_.set_revision(revision_.value);
     if (is_sorted()) {
-      rows_ = std::move(page.body);  // with `more` and the count
+      rows_ = std::move(body);  // with `more` and the count
       return End(state);
     }
     count_ += page.count;
     if (request_.count_only()) return End(state);
-    rows_ = std::move(page.body);
+    rows_ = std::move(body);
     if (!page.more) return End(state);
     request_.set_key(std::move(page.next));
     if (request_.limit() > 0 && request_.limit() == page.rows) {
@@ -137,18 +141,18 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   }
 
   void End(const State& state) {
-    std::string last;
-    fields::AppendText(last, 1, state.Header(revision_));
-    last += rows_;
-    fields::AppendFlag(last, 3, more_);
-    fields::AppendUnlessZero(last, 4, count_);
-    Send(state, last);
+    std::string header;
+    fields::AppendText(header, 1, state.Header(revision_));
+    rows_.Prepend(std::move(header));
+    fields::AppendFlag(rows_.tail(), 3, more_);
+    fields::AppendUnlessZero(rows_.tail(), 4, count_);
+    Send(state, std::exchange(rows_, {}));
     NoteDuration(state, {*stream_, ReportedUser(caller_.user, *stream_), asked_, sent_bytes_, "",
                          true, began_, net::EventLoop::Now()});
     stream_->Finish({});
   }
 
-  void Send(const State& state, const std::string& response) {
+  void Send(const State& state, mvcc::Rope response) {
     const load::KeyAccess access{
         request_.key(),
         request_.range_end(),
@@ -157,10 +161,10 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
                             {ReportedUser(caller_.user, *stream_), stream_->remote_address()},
                             access.activity, {&access, 1});
     sent_bytes_ += response.size();
-    std::string message;
-    message.reserve(response.size() + fields::kVarintSizeMax);
-    fields::AppendText(message, 1, response);
-    stream_->Send(std::move(message));
+    std::string length;
+    fields::AppendLength(length, 1, response.size());
+    response.Prepend(std::move(length));
+    stream_->SendFrom(std::make_shared<mvcc::Rope>(std::move(response)));
     if (memory_ != nullptr) stream_->Hold(std::exchange(memory_, nullptr));
   }
 
@@ -171,7 +175,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   std::size_t sent_bytes_ = 0;
   auth::Caller caller_;
   Revision revision_;              // of the store when the first page was read
-  std::string rows_;               // read, but not sent yet
+  mvcc::Rope rows_;                // read, but not sent yet
   budget::ReservationPtr memory_;  // for rows_
   std::int64_t count_ = 0;
   bool more_ = false;

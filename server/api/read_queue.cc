@@ -15,8 +15,30 @@ constexpr auto kTurnTimeMax = std::chrono::microseconds(500);
 }  // namespace
 
 void ReadQueue::Run(const State& state, budget::Flow flow, Step step) {
-  mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
-  if (step(state, budget)) return;
+  const BlockedReads::Id id = state.blocked_reads.NextId();
+  const auto wake = [&state, id] {
+    state.OnLoop([id](const State& now) { now.blocked_reads.Resume(id); });
+  };
+  Advance(state, {id, {state.store->reader_pool(), flow, wake}, std::move(step)},
+          mvcc::ReadBudget::kFirstSlice);
+}
+
+std::size_t ReadQueue::Advance(const State& state, Read read, std::size_t units) {
+  mvcc::ReadBudget budget(units, read.readers);
+  const bool ended = read.step(state, budget);
+  if (!ended && budget.waits()) {
+    const BlockedReads::Id id = read.id;
+    state.blocked_reads.Add(state, id, [&state, read = std::move(read)]() mutable {
+      Advance(state, std::move(read), mvcc::ReadBudget::kFirstSlice);
+    });
+  } else if (!ended) {
+    Enqueue(state, std::move(read));
+  }
+  return units - budget.left();
+}
+
+void ReadQueue::Enqueue(const State& state, Read read) {
+  const budget::Flow flow = read.readers.flow;
   std::shared_ptr<ReadQueue> queue = state.read_queue.lock();
   if (queue == nullptr) {
     queue = std::make_shared<ReadQueue>();
@@ -24,7 +46,7 @@ void ReadQueue::Run(const State& state, budget::Flow flow, Step step) {
     Post(state, queue);
   }
   const auto [reads, is_new] = queue->reads_.try_emplace(flow);
-  reads->second.push_back(std::move(step));
+  reads->second.push_back(std::move(read));
   if (is_new) queue->rotation_.push_back(flow);
 }
 
@@ -46,18 +68,16 @@ void ReadQueue::RunTurn(const State& state) {
   do {
     const budget::Flow flow = rotation_.front();
     rotation_.pop_front();
-    std::deque<Step>& reads = reads_.at(flow);
-    Step step = std::move(reads.front());
+    std::deque<Read>& reads = reads_.at(flow);
+    Read read = std::move(reads.front());
     reads.pop_front();
-    const std::size_t granted = std::min(kStepUnits, turn.left());
-    mvcc::ReadBudget budget(granted);
-    if (!step(state, budget)) reads.push_back(std::move(step));
+    const std::size_t spent = Advance(state, std::move(read), std::min(kStepUnits, turn.left()));
     if (reads.empty()) {
       reads_.erase(flow);
     } else {
       rotation_.push_back(flow);
     }
-    turn.Spend(std::max<std::size_t>(granted - budget.left(), 1));
+    turn.Spend(std::max<std::size_t>(spent, 1));
   } while (!reads_.empty() && !turn.spent() && state.clock->Now() < until);
 }
 

@@ -1,8 +1,8 @@
-// ReadQueue: runs long reads in slices, between the other work of the raft+apply loop.
+// ReadQueue: runs the index scans of long reads in steps, between the other work of the loop.
 //
 // A new read gets a short step at once, which is enough for most. The others then take steps in
 // rotation: first by flow, then within it. One turn of the loop runs one slice of these, however
-// many reads there are, and less if the rows have to come from the disk.
+// many reads there are. A read that waits for the reader pool is in BlockedReads meanwhile.
 //
 //   ReadQueue::Run(state, flow, [task](const State&, mvcc::ReadBudget& budget) { return ...; });
 //
@@ -29,10 +29,19 @@ class ReadQueue {
   static void Run(const State& state, budget::Flow flow, Step step);
 
  private:
+  struct Read {
+    BlockedReads::Id id;
+    mvcc::Readers readers;
+    Step step;
+  };
+
+  static void Enqueue(const State& state, Read read);
+  // Takes one step, and puts the read where it belongs then. Returns the units that it spent.
+  static std::size_t Advance(const State& state, Read read, std::size_t units);
   static void Post(const State& state, std::shared_ptr<ReadQueue> queue);
   void RunTurn(const State& state);
 
-  std::unordered_map<budget::Flow, std::deque<Step>> reads_;
+  std::unordered_map<budget::Flow, std::deque<Read>> reads_;
   std::deque<budget::Flow> rotation_;  // the keys of reads_
 };
 

@@ -13,7 +13,9 @@ namespace {
 // A response in parts reserves up to this part of its pool, so one flow runs four of them at a
 // time.
 constexpr std::size_t kResponsesInPartsMax = 8;
-constexpr std::size_t kUnsentPartBytesMax = std::size_t{4} << 20U;
+// Its bytes are in one of three stages: with the reader pool, in the next part, or unsent.
+constexpr std::size_t kStages = 3;
+constexpr std::size_t kStageBytesMax = std::size_t{4} << 20U;
 
 // Counts the bytes of the parts that the transport still has. Any thread.
 class UnsentParts : public std::enable_shared_from_this<UnsentParts> {
@@ -53,6 +55,8 @@ class SlicedAnswer final : public BudgetedRead {
         response_(response),
         caller_(std::move(caller)),
         single_key_(single_key) {
+    response_.AllowPieces();
+    response_.set_ahead_bytes(kStageBytesMax);
     if (call_->accepts_parts()) response_.AllowParts();
   }
   SlicedAnswer(const SlicedAnswer&) = delete;
@@ -81,9 +85,9 @@ class SlicedAnswer final : public BudgetedRead {
     std::size_t bytes = response_.size();
     if (response_.in_parts()) {
       bytes = std::min(bytes, state().memory.large_reads->capacity() / kResponsesInPartsMax);
-      // The buffer of a part is up to twice its size.
-      unsent_ =
-          std::make_shared<UnsentParts>(std::min(bytes / 2, kUnsentPartBytesMax), MakeWaker());
+      const std::size_t stage_bytes = std::min(bytes / kStages, kStageBytesMax);
+      response_.set_ahead_bytes(stage_bytes);
+      unsent_ = std::make_shared<UnsentParts>(stage_bytes, MakeWaker());
     }
     return std::optional(Need{bytes, single_key_});
   }
@@ -101,7 +105,7 @@ class SlicedAnswer final : public BudgetedRead {
     if (const auto memory = TakeMemory()) call_->Hold(memory);
     if (!ended_ || response_.part_taken()) {
       call_->ReplyPart(response_.size(), unsent_->Track(response_.TakePart()));
-    } else if (response_.is_lazy()) {
+    } else if (!response_.is_flat()) {
       call_->ReplyFrom(response_.TakePart());
     } else {
       call_->Reply(response_.Take());

@@ -39,7 +39,8 @@ ClientApi::ClientApi(const Parts& parts)
                                             .driver = parts.driver,
                                             .machine = parts.machine,
                                             .request_timeout = parts.request_timeout,
-                                            .passwords = &passwords_}),
+                                            .passwords = &passwords_,
+                                            .state = &context_}),
       leader_watch_(context_) {
   context_.identity = parts.identity;
   context_.limits = parts.limits;
@@ -58,6 +59,7 @@ ClientApi::ClientApi(const Parts& parts)
   fitness_monitor_.emplace(
       duties::FitnessMonitor::Parts{.context = &context_,
                                     .driver = parts.driver,
+                                    .readers = parts.readers,
                                     .clock = parts.clock,
                                     .client_servers = parts.ports->client_servers(),
                                     .peer_tls = parts.tls.to_peers,

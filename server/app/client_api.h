@@ -47,6 +47,7 @@ class ClientApi {
     peerclient::PeerClient* peers;
     peer::Transport* transport;
     statemachine::Machine* machine;
+    const process::ReaderThreads* readers;
     node::Driver* driver;
     auth::Tokens* tokens;
     io::Random* random;

@@ -34,6 +34,8 @@
 #include "server/peerclient/peer_client.h"
 #include "server/process/background.h"
 #include "server/process/name_lookup.h"
+#include "server/process/reader_threads.h"
+#include "server/process/resource_limits.h"
 #include "server/process/run_after.h"
 #include "server/process/termination.h"
 #include "server/statemachine/machine.h"
@@ -94,6 +96,7 @@ struct Server::Impl {
   std::unique_ptr<peerclient::PeerClient> peers;
   std::unique_ptr<process::Background> background;
   std::unique_ptr<process::Background> log_chores;
+  std::unique_ptr<process::ReaderThreads> readers;
   std::unique_ptr<io::File> lock;
   std::unique_ptr<guard::IncarnationLog> incarnation_log;
   ProcessServices services;
@@ -140,6 +143,9 @@ std::optional<guard::ExitReason> Server::Impl::BindPorts() {
   peers = std::make_unique<peerclient::PeerClient>(ports->peer_loop(), tls.to_peers);
   background = std::make_unique<process::Background>("background", 2);
   log_chores = std::make_unique<process::Background>("log-chores", 1);
+  const std::size_t cpus = process::CountUsableCpus();
+  readers = std::make_unique<process::ReaderThreads>(cpus);
+  log::Info("started the reader pool", {{"cpus", cpus}});
   return std::nullopt;
 }
 
@@ -187,6 +193,8 @@ std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   if (!intact.ok()) return boot::ToExitReason(intact.error());
   auto machine_options = MakeMachineOptions(options, budget, {boot.cluster, boot.self});
   machine_options.observer = &observer;
+  machine_options.reader_pool = readers.get();
+  machine_options.wake = [this] { driver->Post([] {}); };
   auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
                                             services, *tokens);
   if (!opened.ok()) return boot::ToExitReason(boot::DescribeDamage(opened.error()));
@@ -264,6 +272,7 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .peers = peers.get(),
                        .transport = &network->transport(),
                        .machine = machine.get(),
+                       .readers = readers.get(),
                        .driver = driver.get(),
                        .tokens = tokens.get(),
                        .random = &random,
@@ -403,6 +412,7 @@ void Server::Impl::EndConnections() {
   if (network != nullptr) network->Stop();
   ports->DrainPeers();
   if (client_api != nullptr) client_api->Stop();
+  readers->Stop();
   background->Stop();
   log_chores->Stop();
   ports->peer_loop().RunSync([this] {

@@ -4,6 +4,9 @@
 #include <optional>
 #include <utility>
 
+#include "server/api/read_queue.h"
+#include "server/budget/pool.h"
+#include "server/mvcc/read_budget.h"
 #include "server/process/process_facts.h"
 #include "server/process/run_after.h"
 #include "server/snapshot/content_hash.h"
@@ -15,18 +18,37 @@ namespace {
 constexpr auto kLongConnected = std::chrono::seconds(5);
 // The answer to TimeToLive has all keys of the lease.
 constexpr std::size_t kLeaderAnswerBytesMax = std::size_t{256} << 20;
-constexpr std::size_t kHashedRowsPerTurn = 2000;
-constexpr std::size_t kHashedBytesPerTurn = std::size_t{512} << 10;
+constexpr std::size_t kHashedRowsPerJob = 2000;
+constexpr std::size_t kHashedBytesPerJob = std::size_t{512} << 10;
 
-void ContinueContentHash(node::Driver& driver, std::shared_ptr<snapshot::ContentHash> hash,
-                         std::function<void(Result<std::uint32_t>)> done) {
-  const Result<bool> finished = hash->Step(kHashedRowsPerTurn, kHashedBytesPerTurn);
-  if (!finished.ok()) return done(finished.error());
-  if (*finished) return done(hash->hash());
-  driver.Post([&driver, hash = std::move(hash), done = std::move(done)]() mutable {
-    ContinueContentHash(driver, std::move(hash), std::move(done));
-  });
-}
+// Computes a ContentHash with one job of the reader pool after another.
+class PooledHash {
+ public:
+  explicit PooledHash(std::shared_ptr<const storage::Reader> view)
+      : progress_(std::make_shared<Progress>(std::move(view))) {}
+
+  Result<bool> Step(mvcc::ReadBudget& budget) {
+    if (job_ != nullptr && !TRY(budget.Await(*job_))) return false;
+    if (progress_->is_complete) return true;
+    job_ = mvcc::MakeJob([progress = progress_]() -> Status {
+      progress->is_complete = TRY(progress->hash.Step(kHashedRowsPerJob, kHashedBytesPerJob));
+      return {};
+    });
+    budget.Start(job_, mvcc::ReadBudget::kSlice);
+    return false;
+  }
+  std::uint32_t hash() const { return progress_->hash.hash(); }
+
+ private:
+  struct Progress {
+    explicit Progress(std::shared_ptr<const storage::Reader> view) : hash(std::move(view)) {}
+    snapshot::ContentHash hash;
+    bool is_complete = false;
+  };
+
+  std::shared_ptr<Progress> progress_;
+  std::shared_ptr<mvcc::Job> job_;
+};
 
 }  // namespace
 
@@ -122,9 +144,14 @@ void ServerEnvironment::StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiv
 }
 
 void ServerEnvironment::HashContent(std::function<void(Result<std::uint32_t>)> done) {
-  ContinueContentHash(*parts_.driver,
-                      std::make_shared<snapshot::ContentHash>(parts_.machine->NewView()),
-                      std::move(done));
+  api::ReadQueue::Run(*parts_.state, budget::kServerFlow,
+                      [hash = PooledHash(parts_.machine->NewView()), done = std::move(done)](
+                          const api::State& /*state*/, mvcc::ReadBudget& budget) mutable {
+                        const Result<bool> finished = hash.Step(budget);
+                        if (finished.ok() && !*finished) return false;
+                        done(finished.ok() ? Result<std::uint32_t>(hash.hash()) : finished.error());
+                        return true;
+                      });
 }
 
 void ServerEnvironment::After(std::chrono::nanoseconds delay, std::function<void()> task) {

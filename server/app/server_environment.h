@@ -40,6 +40,7 @@ class ServerEnvironment final : public api::Environment {
     statemachine::Machine* machine;
     std::chrono::nanoseconds request_timeout;
     process::FairThreadPool* passwords;
+    const api::State* state;
   };
   explicit ServerEnvironment(const Parts& parts);
 

@@ -3,8 +3,10 @@
 #include <optional>
 #include <utility>
 
+#include "foundation/base/check.h"
 #include "foundation/base/site.h"
 #include "server/apply/dispatch.h"
+#include "server/apply/large_deletion.h"
 
 namespace quorate::server::apply {
 
@@ -14,6 +16,10 @@ struct Applier::Prepared {
   const raft::Entry entry;  // the request points into it
   Request request;
   std::optional<TxnPath> path;
+  bool waits = false;
+  bool is_large = false;
+  std::unique_ptr<StateHash> hash;  // after the large deletion, whose commit computes it
+  std::unique_ptr<LargeDeletion> deletion;
 };
 
 Result<std::unique_ptr<Applier>> Applier::Open(const Parts& parts, const Options& options) {
@@ -26,6 +32,9 @@ Applier::Applier(const Parts& parts, const Options& options)
     : backend_(*parts.backend),
       waiters_(*parts.waiters),
       identity_{options.cluster, options.member},
+      entry_readers_{parts.store->reader_pool(), mvcc::ReaderPool::kApplyFlow, parts.wake},
+      response_readers_{parts.store->reader_pool(), mvcc::ReaderPool::kWriteResponseFlow,
+                        parts.wake},
       state_{.batch = *parts.batch,
              .store = *parts.store,
              .lessor = *parts.lessor,
@@ -64,63 +73,122 @@ bool Applier::Skips(const raft::Entry& entry) {
 bool Applier::Prepare(const raft::Entry& entry) {
   const bool first = prepared_ == nullptr || prepared_->entry.index != entry.index;
   if (first) {
+    CHECK(!in_large_deletion());
     prepared_.reset();
-    if (entry.index <= position_.index || FieldOf(entry.data.view()) != RequestField::kTxn) {
-      return true;
-    }
+    const RequestField field = FieldOf(entry.data.view());
+    const bool may_be_long = field == RequestField::kTxn || field == RequestField::kDeleteRange ||
+                             field == RequestField::kLeaseRevoke;
+    if (entry.index <= position_.index || !may_be_long) return true;
     auto next = std::make_unique<Prepared>(entry);
-    const bool readable = Decode(next->entry.data.view(), &next->request).ok();
-    if (!readable || next->request.field != RequestField::kTxn) return true;
-    next->request.path = &next->path.emplace(*next->request.txn, state_.store);
+    if (!Decode(next->entry.data.view(), &next->request).ok()) return true;
+    if (next->request.txn)
+      next->request.path = &next->path.emplace(*next->request.txn, state_.store);
     prepared_ = std::move(next);
   }
-  mvcc::ReadBudget budget(first ? mvcc::ReadBudget::kFirstSlice : mvcc::ReadBudget::kSlice);
-  const Result<bool> known = prepared_->path->Step(budget);
-  if (!known.ok()) prepared_.reset();
-  if (!known.ok() || *known) return true;
+  Prepared& next = *prepared_;
+  mvcc::ReadBudget budget(first ? mvcc::ReadBudget::kFirstSlice : mvcc::ReadBudget::kSlice,
+                          entry_readers_);
+  if (next.is_large) {
+    const bool done = next.deletion != nullptr && next.deletion->Step(budget);
+    next.waits = budget.waits();
+    return done;
+  }
+  const Result<bool> known = next.path ? next.path->Step(budget) : true;
+  next.waits = budget.waits();
+  if (!known.ok()) {
+    prepared_.reset();
+    return true;
+  }
   // A caller who will be refused must not make every member scan its keys.
-  return first && !CheckAllowed(prepared_->request, state_).ok();
+  if (!*known) return first && !CheckAllowed(next.request, state_).ok();
+  next.is_large = IsLargeDeletion(next.request, state_);
+  return !next.is_large;
+}
+
+bool Applier::waits() const {
+  return prepared_ != nullptr && prepared_->waits;
+}
+
+bool Applier::in_large_deletion() const {
+  return prepared_ != nullptr && prepared_->deletion != nullptr;
+}
+
+bool Applier::BeginLargeDeletion() {
+  if (prepared_ == nullptr || !prepared_->is_large || in_large_deletion()) return false;
+  Prepared& next = *prepared_;
+  Admit(next.entry, next.request);
+  next.hash = std::make_unique<StateHash>(state_hash_);
+  const auto commit = [&backend = backend_, &batch = state_.batch, &hash = *next.hash,
+                       position = storage::LogPosition{next.entry.index, next.entry.term}] {
+    hash.Fold(position.index, position.term, batch, 0);
+    return backend.Commit(batch, position);
+  };
+  next.deletion = std::make_unique<LargeDeletion>(next.request, state_, commit);
+  if (std::exchange(auth_revision_owed_, false)) state_.auth_store.StoreRevision(state_.batch);
+  return true;
+}
+
+Status Applier::EndLargeDeletion() {
+  if (!in_large_deletion()) return {};
+  prepared_->request.awaited = false;
+  return ApplyEntry(raft::Entry(prepared_->entry)).fatal;
+}
+
+void Applier::Admit(const raft::Entry& entry, Request& request) {
+  request.index = entry.index;
+  request.awaited = request.header.id != 0 && waiters_.Waits(request.header.id);
 }
 
 Outcome Applier::ApplyEntry(const raft::Entry& entry, std::size_t read_units) {
+  CHECK(!in_large_deletion() || prepared_->entry.index == entry.index);
   std::unique_ptr<Prepared> prepared = std::move(prepared_);
   if (prepared != nullptr && prepared->entry.index != entry.index) prepared.reset();
-  Outcome outcome;
-  if (Skips(entry)) return outcome;
+  if (Skips(entry)) return {};
+  if (prepared != nullptr && prepared->deletion != nullptr) {
+    Result<Reply> reply = prepared->deletion->End();
+    state_hash_ = std::move(*prepared->hash);
+    if (state_.fatal.ok()) NoteCommitted();
+    return MakeOutcome(prepared->request, std::move(reply), entry.term, read_units);
+  }
   const std::size_t first_op = state_.batch.ops().size();
   if (std::exchange(auth_revision_owed_, false)) state_.auth_store.StoreRevision(state_.batch);
   if (entry.data.empty()) {
     state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
-    return outcome;
+    return {};
   }
   Request decoded;
   Request& request = prepared != nullptr ? prepared->request : decoded;
   const Status readable = prepared != nullptr ? Status() : Decode(entry.data.view(), &request);
-  outcome.request_id = request.header.id;
-  request.index = entry.index;
-  request.awaited = outcome.request_id != 0 && waiters_.Waits(outcome.request_id);
+  Admit(entry, request);
   QUORATE_CRASH_SITE("apply.before_entry");
   Result<Reply> reply =
       readable.ok() ? ApplyRequest(request, state_) : Result<Reply>(state_.Fail(readable.error()));
-  outcome.refused = !reply.ok();
-  if (!state_.fatal.ok()) outcome.fatal = state_.fatal;
   state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
   QUORATE_CRASH_SITE("apply.after_entry");
+  return MakeOutcome(request, std::move(reply), entry.term, read_units);
+}
+
+Outcome Applier::MakeOutcome(const Request& request, Result<Reply> reply, Term term,
+                             std::size_t read_units) {
+  Outcome outcome;
+  outcome.request_id = request.header.id;
+  outcome.refused = !reply.ok();
+  if (!state_.fatal.ok()) outcome.fatal = state_.fatal;
   if (!request.awaited) return outcome;
   if (reply.ok() && reply->compaction != Revision{}) {
     // Maintain gives this answer, when the rows are removed.
-    deferred_.push_back({reply->compaction, outcome.request_id, Answer(*reply, entry.term)});
+    deferred_.push_back({reply->compaction, outcome.request_id, Answer(*reply, term)});
     outcome.deferred = true;
     return outcome;
   }
   if (reply.ok() && reply->unread != nullptr) {
-    reply->unread->task.SetHeader(MakeHeader(identity_, reply->revision, entry.term));
+    reply->unread->task.SetHeader(MakeHeader(identity_, reply->revision, term));
     return responses_.Begin(outcome.request_id, std::move(reply->unread),
-                            mvcc::ReadBudget(read_units));
+                            mvcc::ReadBudget(read_units, response_readers_));
   }
   outcome.answered = true;
   if (reply.ok()) {
-    outcome.response = Answer(*reply, entry.term);
+    outcome.response = Answer(*reply, term);
   } else {
     outcome.response = std::move(reply).error();
   }
@@ -128,10 +196,12 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry, std::size_t read_units) {
 }
 
 Status Applier::ContinueResponses(std::vector<Outcome>& finished) {
-  return responses_.Continue(mvcc::ReadBudget(mvcc::ReadBudget::kSlice), finished);
+  return responses_.Continue(mvcc::ReadBudget(mvcc::ReadBudget::kSlice, response_readers_),
+                             finished);
 }
 
 void Applier::AbandonReads() {
+  CHECK(!in_large_deletion());
   prepared_.reset();
   responses_.Clear();
 }
@@ -175,13 +245,18 @@ void Applier::SetConfState(std::string_view json) {
 }
 
 Status Applier::Commit() {
+  CHECK(!in_large_deletion());
   TRY(state_.fatal);  // the position is past an entry that was not applied
   if (state_.batch.empty() && position_ == backend_.position()) return {};
   TRY(backend_.Commit(state_.batch, position_));
+  NoteCommitted();
+  return {};
+}
+
+void Applier::NoteCommitted() {
   state_.batch.Clear();
   state_.store.Committed();
   UpdateQuota();
-  return {};
 }
 
 void Applier::UpdateQuota() {
@@ -189,7 +264,9 @@ void Applier::UpdateQuota() {
 }
 
 Result<std::vector<Outcome>> Applier::Maintain(mvcc::StepBudget budget) {
-  TRY(state_.store.CompactStep(std::move(budget)));
+  // Steps follow a timer, so the readers need not wake the loop.
+  TRY(state_.store.CompactStep(std::move(budget),
+                               {state_.store.reader_pool(), mvcc::ReaderPool::kCompactionFlow}));
   TRY(Commit());
   std::vector<Outcome> finished;
   std::erase_if(deferred_, [&](Deferred& deferred) {

@@ -18,6 +18,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -52,6 +53,8 @@ struct Options {
   std::size_t write_response_bytes_max = kWriteResponseBytesDefault;
 };
 
+struct Request;
+
 class Applier {
  public:
   struct Parts {
@@ -62,6 +65,7 @@ class Applier {
     membership::Cluster* cluster;
     auth::Tokens* tokens;
     const Waiters* waiters;
+    std::function<void()> wake = nullptr;  // see mvcc::Readers
   };
 
   // Reads alarms, users and roles from the store.
@@ -73,9 +77,18 @@ class Applier {
   Applier(const Applier&) = delete;
   Applier& operator=(const Applier&) = delete;
 
-  // Evaluates a slice of the compares of the next entry, if it is a transaction. Returns true when
-  // none is left. Without this call ApplyEntry evaluates them all at once.
+  // Takes one step of the next entry's compares, or of its large deletion. Returns true when none
+  // is left. Without this call ApplyEntry does everything at once.
   bool Prepare(const raft::Entry& entry);
+  // Whether the last Prepare waits for the reader pool.
+  bool waits() const;
+  // Prepare only announces a large deletion. This begins it, between turns, so that other work also
+  // runs between two of them. Returns whether it did. REQUIRES: everything is committed.
+  bool BeginLargeDeletion();
+  // From then until its ApplyEntry, nothing may be committed or flushed.
+  bool in_large_deletion() const;
+  // Applies a large deletion that has begun, at once and without an answer.
+  Status EndLargeDeletion();
   // Applies one entry. A new leader's first entry is empty and changes nothing. If the ranges in
   // the response cost more than read_units (mvcc::ReadBudget), ContinueResponses gives the answer.
   // REQUIRES: entry.type is kNormal; entries come in order.
@@ -98,7 +111,7 @@ class Applier {
   // physical compactions that have finished.
   Result<std::vector<Outcome>> Maintain(mvcc::StepBudget budget);
 
-  bool responses_due() const { return !responses_.empty(); }
+  bool responses_due() const { return responses_.due(); }
   // Reads one slice for the responses to applied writes, and appends those that are complete.
   Status ContinueResponses(std::vector<Outcome>& finished);
   // Must be called before the store is replaced: drops everything that reads it.
@@ -135,12 +148,18 @@ class Applier {
   Applier(const Parts& parts, const Options& options);
   Status Load();
   bool Skips(const raft::Entry& entry);
+  void Admit(const raft::Entry& entry, Request& request);
+  Outcome MakeOutcome(const Request& request, Result<Reply> reply, Term term,
+                      std::size_t read_units);
+  void NoteCommitted();
   void UpdateQuota();
   std::string Answer(const Reply& reply, Term term) const;
 
   storage::Backend& backend_;
   const Waiters& waiters_;
   const Identity identity_;
+  const mvcc::Readers entry_readers_;
+  const mvcc::Readers response_readers_;
   State state_;
   const Reads reads_;
   Reclamation reclamation_;
@@ -148,7 +167,7 @@ class Applier {
   StateHash state_hash_;
   bool auth_revision_owed_ = false;  // the next entry must put the auth revision into the store
   std::vector<Deferred> deferred_;
-  std::unique_ptr<Prepared> prepared_;  // the next entry, if it is a transaction
+  std::unique_ptr<Prepared> prepared_;  // the next entry, if it may take steps
   WriteResponses responses_{waiters_};
 };
 

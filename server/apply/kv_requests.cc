@@ -5,7 +5,9 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
+#include "server/apply/execution.h"
 #include "server/apply/txn.h"
+#include "server/mvcc/write_txn.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -37,7 +39,9 @@ Result<Reply> Put(const PutView& request, State& state) {
 
 Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state,
                           std::size_t response_bytes_max) {
-  Result<Reply> reply = ApplyDeleteRange(request, state.store, response_bytes_max);
+  Execution execution(state.store, response_bytes_max);
+  execution.Begin(request);
+  Result<Reply> reply = execution.End();
   if (!reply.ok()) return state.Fail(reply.error());
   return reply;
 }

@@ -1,10 +1,10 @@
 #include "server/apply/lease_requests.h"
 
 #include <cstdint>
-#include <string_view>
 
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
+#include "server/apply/execution.h"
 #include "server/apply/request.h"
 
 namespace quorate::server::apply {
@@ -23,9 +23,9 @@ Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& 
 
 Result<Reply> RevokeLease(const etcdserverpb::LeaseRevokeRequest& request, State& state) {
   const lease::KeyList keys = TRY(state.lessor.Revoke(LeaseId{request.id()}, state.batch));
-  mvcc::WriteTxn txn(state.store);
-  for (const std::string_view key : keys) txn.DeleteRange(key, "");
-  return Reply{.revision = txn.End()};
+  Execution execution(state.store, 0);
+  execution.Begin(keys);
+  return execution.End();
 }
 
 Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& request, State& state) {

@@ -41,6 +41,13 @@ Result<bool> ReadTxnTask::Step(mvcc::ReadBudget& budget) {
   return response_.Step(budget);
 }
 
+std::optional<std::string> Reads::TryGet(const etcdserverpb::RangeRequest& request,
+                                         Term term) const {
+  const auto answer = store_.TryGet(mvcc::RangeQuery::FromProto(request));
+  if (!answer) return std::nullopt;
+  return MakeAnswer(MakeHeader(identity_, answer->revision, term), answer->body);
+}
+
 Result<std::string> Reads::Range(const etcdserverpb::RangeRequest& request, Term term) const {
   const mvcc::RangeAnswer answer = TRY(store_.Range(mvcc::RangeQuery::FromProto(request)));
   return MakeAnswer(MakeHeader(identity_, answer.revision, term), answer.body);

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -48,6 +49,8 @@ class Reads {
  public:
   Reads(mvcc::Store& store, const Identity& identity) : store_(store), identity_(identity) {}
 
+  // See mvcc::Store::TryGet.
+  std::optional<std::string> TryGet(const etcdserverpb::RangeRequest& request, Term term) const;
   // These two read everything at once. term: the current term, for the header.
   Result<std::string> Range(const etcdserverpb::RangeRequest& request, Term term) const;
   Result<std::string> Txn(const etcdserverpb::TxnRequest& request, Term term) const;

@@ -9,14 +9,12 @@
 namespace quorate::server::apply {
 namespace {
 
-// A smaller response is written whole: the allocator keeps buffers of this size for reuse.
 constexpr std::size_t kInPartsBytesMin = std::size_t{4} << 20U;
 constexpr std::size_t kPartBytes = std::size_t{256} << 10U;
 
 }  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
-  CHECK(!lazy_);
   items_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
 }
 
@@ -37,17 +35,16 @@ void ResponseTask::Add(std::unique_ptr<mvcc::RangeTask> range) {
 }
 
 void ResponseTask::SetHeader(std::string_view header) {
-  fields::AppendText(out_, 1, header);
+  fields::AppendText(out_.tail(), 1, header);
 }
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   if (!TRY(Measure(budget))) return false;
-  if (!std::exchange(allocated_, true))
-    out_.reserve(in_parts_ ? 2 * kPartBytes : size_ + spare_bytes_);
+  if (!allows_pieces_) out_.Reserve(size_ + spare_bytes_);
   for (; next_ < items_.size(); ++next_) {
     if (!TRY(Write(items_[next_], budget))) return false;
   }
-  out_ += std::exchange(tail_, {});
+  out_.tail() += std::exchange(tail_, {});
   const std::size_t bytes = written_bytes();
   if (in_parts_ && bytes != size_) {
     return Error{Code::kUnavailable,
@@ -57,16 +54,9 @@ Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
 }
 
-std::size_t ResponseTask::written_bytes() const {
-  std::size_t bytes = taken_bytes_ + out_.size();
-  if (!lazy_) return bytes;
-  for (const mvcc::LazyRecord& lazy : *lazy_) bytes += lazy.record.size();
-  return bytes;
-}
-
 std::string ResponseTask::Take() {
-  CHECK(!is_lazy() && !part_taken());
-  return std::move(out_);
+  CHECK(!part_taken());
+  return std::move(out_).Flatten();
 }
 
 // Only the last part may reach the announced size, because the client then takes the response as
@@ -76,11 +66,8 @@ bool ResponseTask::part_ready() const {
 }
 
 std::unique_ptr<ByteSource> ResponseTask::TakePart() {
-  auto part = std::make_unique<mvcc::LazyResponse>(
-      std::exchange(out_, {}), lazy_ ? std::exchange(*lazy_, {}) : mvcc::LazyRecords());
-  taken_bytes_ += part->size();
-  if (next_ < items_.size()) out_.reserve(2 * kPartBytes);
-  return part;
+  taken_bytes_ += out_.size();
+  return std::make_unique<mvcc::Rope>(std::exchange(out_, {}));
 }
 
 Result<bool> ResponseTask::MeasureSort(mvcc::ReadBudget& budget) {
@@ -143,9 +130,9 @@ Status ResponseTask::ComputeSizes() {
 }
 
 Result<bool> ResponseTask::Write(Item& item, mvcc::ReadBudget& budget) {
-  out_ += std::exchange(item.before, {});
+  out_.tail() += std::exchange(item.before, {});
   if (item.kind == Kind::kOpen) {
-    fields::AppendLength(out_, item.field, item.bytes);
+    fields::AppendLength(out_.tail(), item.field, item.bytes);
     open_.push_back({out_.size() - fields::VarintSize(item.bytes), out_.size()});
   } else if (item.kind == Kind::kClose) {
     if (in_parts_) return true;
@@ -155,9 +142,9 @@ Result<bool> ResponseTask::Write(Item& item, mvcc::ReadBudget& budget) {
     open_.pop_back();
     std::string actual;
     fields::AppendVarint(actual, out_.size() - length.end);
-    out_.replace(length.begin, length.end - length.begin, actual);
+    out_.Replace(length.begin, length.end - length.begin, actual);
   } else {
-    if (!TRY(item.range->Write(budget, &out_, lazy_ ? &*lazy_ : nullptr))) return false;
+    if (!TRY(item.range->Write(budget, out_, ahead_bytes_))) return false;
     item.range.reset();
   }
   return true;

@@ -1,8 +1,7 @@
 // ResponseTask: a response that contains ranges, written in steps.
 //
 // First the caller describes the response: its fixed fields, its nested messages and its ranges.
-// The steps then measure all ranges, refuse a response that is too large, and write everything else
-// once, in its final place.
+// The steps then measure all ranges, refuse a response that is too large, and write it.
 //
 //   ResponseTask response;
 //   response.Open(kResponses);
@@ -11,8 +10,7 @@
 //   response.SetHeader(header);
 //   if (TRY(response.Step(budget))) Send(response.Take());  // else step again in a later turn
 //
-// A large response whose size is exact can be taken in parts while it is written. If the client
-// keeps up, the same few buffers then serve all of it.
+// A large response whose size is exact can be taken in parts while it is written.
 //
 // Ownership: owns the ranges, so the store must outlive it.
 // Errors: those of mvcc::RangeTask; AnswerTooLarge has the size of the whole response.
@@ -22,16 +20,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "foundation/base/byte_source.h"
 #include "foundation/base/result.h"
-#include "server/mvcc/lazy_response.h"
 #include "server/mvcc/range_task.h"
 #include "server/mvcc/read_budget.h"
+#include "server/mvcc/rope.h"
 
 namespace quorate::server::apply {
 
@@ -60,15 +57,18 @@ class ResponseTask {
   Result<bool> Measure(mvcc::ReadBudget& budget);
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true, the response is not lazy, and no part was taken.
+  // REQUIRES: the last Step returned true, and no part was taken.
   std::string Take();
 
-  // Lets the response refer to cached records instead of copying them. REQUIRES: no Open.
-  void AllowLazy() { lazy_.emplace(); }
-  bool is_lazy() const { return lazy_ && !lazy_->empty(); }
+  // Keeps the buffers of the reader threads, instead of copying them into one string. TakePart then
+  // takes a response that is not flat. REQUIRES: called before the first Step.
+  void AllowPieces() { allows_pieces_ = true; }
+  bool is_flat() const { return out_.is_flat(); }
+  // About how much the reader pool reads ahead of the steps.
+  void set_ahead_bytes(std::size_t bytes) { ahead_bytes_ = bytes; }
 
   // Lets a large response be taken in parts. REQUIRES: called before the first Step.
-  void AllowParts() { allows_parts_ = true; }
+  void AllowParts() { allows_parts_ = allows_pieces_ = true; }
   // Whether enough is written for a part that is not the last one.
   bool part_ready() const;
   // Takes what was written since the last call. REQUIRES: part_ready(), or the last Step returned
@@ -94,14 +94,15 @@ class ResponseTask {
   };
 
   Status ComputeSizes();
-  std::size_t written_bytes() const;
+  std::size_t written_bytes() const { return taken_bytes_ + out_.size(); }
   Result<bool> Write(Item& item, mvcc::ReadBudget& budget);
 
   std::size_t range_bytes_max_;
   std::vector<Item> items_;
   std::string tail_;  // the fields after the last item
   bool measured_ = false;
-  bool allocated_ = false;
+  bool allows_pieces_ = false;
+  std::size_t ahead_bytes_ = mvcc::RecordReader::kAheadBytesDefault;
   std::size_t range_bytes_ = 0;  // of the ranges that have been measured
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;         // the item that is being measured or written
@@ -111,8 +112,7 @@ class ResponseTask {
   bool in_parts_ = false;        // then the measured sizes are final
   std::size_t taken_bytes_ = 0;  // before out_
   std::vector<Length> open_;
-  std::string out_;
-  std::optional<mvcc::LazyRecords> lazy_;  // what out_ leaves out; nullopt: it must be complete
+  mvcc::Rope out_;
 };
 
 }  // namespace quorate::server::apply

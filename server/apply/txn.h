@@ -21,6 +21,7 @@
 #include "server/apply/txn_path.h"
 #include "server/mvcc/lease_book.h"
 #include "server/mvcc/store.h"
+#include "server/mvcc/write_txn.h"
 
 namespace quorate::server::apply {
 
@@ -43,8 +44,5 @@ Status DescribeReadTxn(const TxnPath& path, mvcc::Store& store, ResponseTask& re
 // it was asked for. An unknown lease is refused.
 Result<std::string> ApplyPut(const PutView& request, mvcc::WriteTxn& txn,
                              const mvcc::LeaseBook& leases);
-
-Result<Reply> ApplyDeleteRange(const etcdserverpb::DeleteRangeRequest& request, mvcc::Store& store,
-                               std::size_t response_bytes_max);
 
 }  // namespace quorate::server::apply

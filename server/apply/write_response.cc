@@ -6,6 +6,9 @@
 namespace quorate::server::apply {
 namespace {
 
+// Any number of responses may have taken their first step.
+constexpr std::size_t kFirstAheadBytes = std::size_t{64} << 10U;
+
 // The code is kUnknown: clients take kResourceExhausted for "nothing happened", and may retry on
 // kUnavailable.
 Error AppliedWithoutResponse(const WriteResponse& response) {
@@ -36,7 +39,9 @@ Outcome StepResponse(std::uint64_t request_id, WriteResponse& response, mvcc::Re
 
 Outcome WriteResponses::Begin(std::uint64_t request_id, std::shared_ptr<WriteResponse> response,
                               mvcc::ReadBudget budget) {
+  response->task.set_ahead_bytes(kFirstAheadBytes);
   Outcome outcome = StepResponse(request_id, *response, budget);
+  response->task.set_ahead_bytes(mvcc::RecordReader::kAheadBytesDefault);
   if (!outcome.answered) unfinished_.push_back({request_id, std::move(response)});
   return outcome;
 }
@@ -50,6 +55,7 @@ Status WriteResponses::Continue(mvcc::ReadBudget budget, std::vector<Outcome>& f
     if (!outcome.answered) break;
     finished.push_back(std::move(outcome));
   }
+  waits_ = budget.waits();
   return {};
 }
 

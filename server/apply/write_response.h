@@ -54,7 +54,8 @@ class WriteResponses {
   // Appends the outcomes of the responses that become complete. Errors: the store has failed.
   Status Continue(mvcc::ReadBudget budget, std::vector<Outcome>& finished);
 
-  bool empty() const { return unfinished_.empty(); }
+  // False while the last Continue waits for the reader pool.
+  bool due() const { return !unfinished_.empty() && !waits_; }
   // The clients get no answer, as if this member had stopped.
   void Clear() { unfinished_.clear(); }
 
@@ -66,6 +67,7 @@ class WriteResponses {
 
   const Waiters& waiters_;
   std::deque<Unfinished> unfinished_;
+  bool waits_ = false;
 };
 
 }  // namespace quorate::server::apply

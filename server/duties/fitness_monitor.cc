@@ -57,6 +57,7 @@ void FitnessMonitor::Check() {
   timer_.Set(judge_.interval(), [this] { Check(); });
   const io::Clock::Instant now = parts_.clock->Now();
   fitness::Vitals vitals = parts_.driver->vitals(now);
+  vitals.read_running = parts_.readers->longest_running();
   vitals.disk_full = parts_.context->quota().disk_scarce();
   const auto roster = parts_.context->cluster->roster();
   std::vector<MemberId> voters;

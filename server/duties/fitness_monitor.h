@@ -15,6 +15,7 @@
 #include "server/fitness/judge.h"
 #include "server/node/driver.h"
 #include "server/peerclient/peer_client.h"
+#include "server/process/reader_threads.h"
 #include "server/rpc/server.h"
 
 namespace quorate::server::duties {
@@ -24,6 +25,7 @@ class FitnessMonitor {
   struct Parts {
     const api::Context* context;
     node::Driver* driver;
+    const process::ReaderThreads* readers;
     const io::Clock* clock;
     std::vector<rpc::Server*> client_servers;
     std::shared_ptr<tls::TlsClient> peer_tls;

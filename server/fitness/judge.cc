@@ -9,6 +9,7 @@ constexpr Duration kLimitMin = std::chrono::seconds(2);
 // In multiples of the limit.
 constexpr int kRecoveryPeriod = 2;
 constexpr int kStallWithoutMajority = 3;  // a hiccup of shared storage is not worth a verdict
+constexpr int kReadGrace = 4;             // a job has many reads, and no write waits for it
 constexpr int kTransferPause = 5;         // a transfer holds up all writes
 constexpr int kAbsenceMax = 5;            // a voter that restarts still has its free space
 
@@ -60,8 +61,9 @@ void Judge::Hear(Instant now, MemberId member, const PeerAnswer& answer) {
 std::optional<Judge::Symptom> Judge::FindSymptom(Instant now, const Vitals& vitals) {
   leaderless_since_ = leaderless_since_.value_or(now);
   if (vitals.leader != MemberId{}) leaderless_since_.reset();
-  const Duration local = std::max({vitals.write_running, vitals.since_turn,
-                                   apply_lag_.Update(now, vitals.committed, vitals.applied)});
+  const Duration stall = std::max(vitals.write_running, vitals.read_running - kReadGrace * limit_);
+  const Duration local = std::max(
+      {stall, vitals.since_turn, apply_lag_.Update(now, vitals.committed, vitals.applied)});
   const Duration age =
       std::max({local, vitals.read_waiting, now - leaderless_since_.value_or(now),
                 replication_lag_.Update(now, vitals.leader_committed, vitals.applied)});
@@ -69,7 +71,7 @@ std::optional<Judge::Symptom> Judge::FindSymptom(Instant now, const Vitals& vita
   if (local >= half) slow_until_ = now + kRecoveryPeriod * limit_;
   if (age < limit_ && vitals.disk_full) return Symptom{UnfitReason::kDiskFull, limit_};
   if (age < half) return std::nullopt;
-  if (vitals.write_running >= half) return Symptom{UnfitReason::kDiskStalled, age};
+  if (stall >= half) return Symptom{UnfitReason::kDiskStalled, age};
   if (vitals.since_turn >= half) return Symptom{UnfitReason::kLoopBlocked, age};
   return Symptom{leaderless_since_ ? UnfitReason::kNoLeader : UnfitReason::kLagging, age,
                  now >= slow_until_ && vitals.leader != self_};

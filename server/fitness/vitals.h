@@ -13,6 +13,7 @@ using Duration = std::chrono::nanoseconds;
 
 struct Vitals {
   Duration write_running{};  // a WAL write has made no progress for this long
+  Duration read_running{};   // the age of the reader pool's oldest running job
   Duration since_turn{};     // since the Raft loop began the last turn that it finished
   Duration read_waiting{};   // the age of the oldest linearizable read
   MemberId leader;           // 0: none known

@@ -1,6 +1,6 @@
 // CachedRecord: the bytes of a record as the record cache holds them, compressed if that pays.
 //
-// Ownership: copies share the bytes, which never change. So a response can keep a record that has
+// Ownership: copies share the bytes, which never change. So a reader job can keep a record that has
 //   left the cache.
 // Thread: a value; copies may be used on any thread.
 #pragma once
@@ -22,9 +22,6 @@ class CachedRecord {
   std::size_t size() const { return size_; }
   std::size_t stored_bytes() const { return stored_bytes_; }
 
-  // Loads the reference count into the CPU cache. Copies of many records would otherwise wait for
-  // their cache misses one at a time, because each is an atomic instruction.
-  void PrepareCopy() const { static_cast<void>(stored_.use_count()); }
   // Writes size() bytes.
   void CopyTo(char* out) const;
   // The result points into this record or into `scratch`.

@@ -1,6 +1,6 @@
 // ChangeListener: is called once for each transaction that changed something, in revision order.
 //
-// Thread: the raft+apply loop, from inside WriteTxn::End.
+// Thread: the raft+apply loop, from inside WriteTxn.
 #pragma once
 
 #include <span>
@@ -25,6 +25,8 @@ class ChangeListener {
   virtual ~ChangeListener() = default;
   // The changes of one main revision, in sub order. The texts live until the call returns.
   virtual void OnChanges(Revision revision, std::span<const Change> changes) = 0;
+  // A large transaction names its keys while it is still open. Its OnChanges then has no changes.
+  virtual void OnLargeChange(Revision revision, std::string_view key, bool deleted) = 0;
 };
 
 }  // namespace quorate::server::mvcc

@@ -25,14 +25,17 @@ Compaction::Compaction(Revision at, Revision previous, Revision current)
 }
 
 Result<bool> Compaction::Step(const Parts& parts, StepBudget& budget) {
-  while (phase_ != Phase::kDone && !budget.spent()) TRY(Advance(parts, budget));
+  while (phase_ != Phase::kDone && !budget.spent() && !parts.reads.waits()) {
+    TRY(Advance(parts, budget));
+  }
   return phase_ == Phase::kDone;
 }
 
 Status Compaction::Advance(const Parts& parts, StepBudget& budget) {
   switch (phase_) {
     case Phase::kReadStored:
-      if (TRY(parts.digests.ReadStored(parts.backend, budget))) phase_ = Phase::kSumOlder;
+      if (TRY(parts.digests.ReadStored(parts.source, budget, parts.reads)))
+        phase_ = Phase::kSumOlder;
       break;
     case Phase::kSumOlder:
       if (parts.digests.Continue(older_, budget)) phase_ = Phase::kSumNewer;

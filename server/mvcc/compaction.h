@@ -31,7 +31,8 @@ namespace quorate::server::mvcc {
 class Compaction {
  public:
   struct Parts {
-    const storage::Reader& backend;
+    RowDigests::Source source;
+    ReadBudget& reads;
     KeyIndex& index;
     RowDigests& digests;
     std::function<void(std::string_view key, RevisionId id, bool tombstone)> delete_row;

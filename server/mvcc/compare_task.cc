@@ -27,35 +27,27 @@ bool Matches(Compare::CompareResult wanted, std::strong_ordering actual) {
 }  // namespace
 
 CompareTask::CompareTask(Store& store, const Compare& compare, const ReadView& view)
-    : store_(store),
-      compare_(compare),
-      scan_(*store.index_, KeyRange::FromEtcd(compare.key(), compare.range_end()), view.last) {
+    : compare_(compare),
+      // One byte more than the operand is enough to order any value against it.
+      scan_(store, KeyRange::FromEtcd(compare.key(), compare.range_end()), view.last,
+            compare.value().size() + 1) {
   ++store.counts_.ranges;
 }
 
 Result<bool> CompareTask::Step(ReadBudget& budget) {
-  RecordReader reader(store_, budget, [this](std::string_view bytes) -> Status {
-    const Record record = TRY(store_.DecodeStored(bytes));
-    holds_ = holds_ && HoldsFor(record);
-    return {};
-  });
-  const auto visit = [&](KeyState& key) -> Result<bool> {
+  const auto needs_record = [this](const KeyState& key) { return !HoldsByIndex(key).has_value(); };
+  const auto visit = [this](const KeyState& key, std::string_view value) -> Result<bool> {
+    Record record = WithoutValue(key);
+    record.value = value;
     const std::optional<bool> holds = HoldsByIndex(key);
-    if (holds) {
-      holds_ = *holds;
-    } else {
-      TRY(reader.Add(key));
-      // The first key often decides, so it does not wait for a whole batch.
-      if (!found_) TRY(reader.Flush());
-    }
+    holds_ = holds ? *holds : HoldsFor(record);
     found_ = true;
     return holds_;
   };
-  const bool ended = TRY(scan_.Step(budget, visit));
-  if (holds_) TRY(reader.Flush());
+  const bool ended = TRY(scan_.Step(budget, needs_record, visit));
   // A missing key has zeros for its numbers, but no value that could be compared.
   if (ended && !found_) holds_ = compare_.target() != Compare::VALUE && HoldsFor(Record{});
-  return ended || !holds_;
+  return ended;
 }
 
 std::optional<bool> CompareTask::HoldsByIndex(const KeyState& key) const {

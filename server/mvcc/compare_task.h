@@ -33,7 +33,6 @@ class CompareTask {
   std::optional<bool> HoldsByIndex(const KeyState& key) const;
   bool HoldsFor(const Record& record) const;
 
-  Store& store_;
   const etcdserverpb::Compare& compare_;
   RangeScan scan_;
   bool found_ = false;

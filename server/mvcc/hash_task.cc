@@ -11,16 +11,19 @@ namespace quorate::server::mvcc {
 
 HashTask::HashTask(Store& store, Revision at)
     : store_(store), pin_(store.Pin(at)), finished_compaction_(store.finished_compact_revision_) {
-  CHECK(store_.settled());
+  CHECK(store_.settled() || store_.frozen_);
   hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
-  view_ = store_.parts_.backend->NewView();
   // The count covers all rows, so the scan also passes those after the hashed revision.
-  cursor_ = std::make_unique<HistoryCursor>(
-      *view_, HistoryCursor::Options{.compact_revision = hash_.compact_revision,
-                                     .count = store_.CountNow()});
+  const HistoryCursor::Options options{.compact_revision = hash_.compact_revision,
+                                       .count = store_.CountNow()};
+  const auto open = [options](const storage::Reader& view) {
+    return std::make_unique<HistoryCursor>(view, options);
+  };
+  scan_ =
+      std::make_shared<HistoryScan>(HistoryScan{store_.NewView(), open, hash_.compact_revision});
 }
 
-void HashTask::FindKeptKey(StepBudget& budget) {
+void HashTask::FindKeptKey(StepBudget budget) {
   if (!unsearched_) return;
   std::optional<std::string> next;
   store_.index_->VisitRows(*unsearched_, [&](const IndexRow& row) {
@@ -35,28 +38,36 @@ void HashTask::FindKeptKey(StepBudget& budget) {
   unsearched_ = std::move(next);
 }
 
-Result<bool> HashTask::Step(StepBudget budget) {
-  FindKeptKey(budget);
+Result<bool> HashTask::Step(const StepBudget& portion, ReadBudget& budget) {
+  FindKeptKey(portion);
+  if (unsearched_) return false;
+  if (reading_ == nullptr) StartReading(portion, budget);
+  if (!TRY(budget.Await(*reading_))) return false;
+  const std::shared_ptr<DigestJob> read = std::move(reading_);
+  if (!read->is_last() && budget.has_pool()) StartReading(portion, budget);
+  for (const DigestJob::Row& row : read->rows()) AddRow(row);
+  budget.Spend(read->rows().size());
+  return read->is_last();
+}
+
+void HashTask::StartReading(const StepBudget& portion, const ReadBudget& budget) {
+  reading_ = std::make_shared<DigestJob>(scan_, portion);
+  budget.Start(reading_, ReadBudget::kSlice);
+}
+
+void HashTask::AddRow(const DigestJob::Row& row) {
+  const RevisionId id = row.name.id;
+  if (id.main > hash_.revision) return;
   const bool no_row_removed = store_.compact_revision_ == finished_compaction_;
-  for (; cursor_->Valid() && !budget.spent(); cursor_->Next()) {
-    const DecodedRow* const row = &cursor_->row();
-    const std::string_view value = cursor_->value();
-    budget.Charge(1, value.size());
-    if (row->id.main > hash_.revision) continue;
-    const Record record = TRY(store_.DecodeStored(value));
-    if (no_row_removed) store_.digests_.AddStored(cursor_->key(), *row, value);
-    // The hash must not depend on how far compaction has got. So a row at or below the compact
-    // revision counts only if it is the newest of its key at the hashed revision and that key
-    // exists there.
-    if (row->id.main <= hash_.compact_revision && !keep_empty_) {
-      const auto newest = store_.index_->FindKept(record.key, hash_.revision);
-      if (!newest || *newest != row->id) continue;
-    }
-    if (row->id.main == hash_.compact_revision && row->tombstone) continue;
-    hash_.hash = Crc32c(Crc32c(hash_.hash, AsBytes(cursor_->key())), AsBytes(value));
+  if (no_row_removed) store_.digests_.AddStored(row);
+  // The hash must not depend on how far compaction has got. So a row at or below the compact
+  // revision counts only if it is the newest of its key at the hashed revision and that key
+  // exists there.
+  if (id.main <= hash_.compact_revision && !keep_empty_) {
+    if (store_.index_->FindKept(row.key, hash_.revision) != id) return;
   }
-  TRY(cursor_->status());
-  return !cursor_->Valid();
+  if (id.main == hash_.compact_revision && row.name.tombstone) return;
+  hash_.hash = Crc32cConcat(hash_.hash, row.digest.crc, row.digest.bytes);
 }
 
 }  // namespace quorate::server::mvcc

@@ -16,7 +16,8 @@
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
-#include "server/mvcc/history_cursor.h"
+#include "server/mvcc/digest_job.h"
+#include "server/mvcc/read_budget.h"
 #include "server/mvcc/read_view.h"
 #include "server/mvcc/step_budget.h"
 #include "server/storage/backend.h"
@@ -41,13 +42,19 @@ class HashTask {
   HashTask& operator=(const HashTask&) = delete;
 
   // Hashes the next rows. Returns true when the hash is complete.
-  Result<bool> Step(StepBudget budget);
+  Result<bool> Step(const StepBudget& portion, ReadBudget& budget);
+  Result<bool> Step(const StepBudget& portion) {
+    ReadBudget budget(ReadBudget::kUnlimited);
+    return Step(portion, budget);
+  }
   const Hash& result() const { return hash_; }
 
  private:
   friend class Store;
   HashTask(Store& store, Revision at);
-  void FindKeptKey(StepBudget& budget);
+  void FindKeptKey(StepBudget budget);
+  void StartReading(const StepBudget& portion, const ReadBudget& budget);
+  void AddRow(const DigestJob::Row& row);
 
   Store& store_;
   const ReadPin pin_;
@@ -55,8 +62,8 @@ class HashTask {
   Hash hash_;
   bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
   std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues
-  std::unique_ptr<storage::Reader> view_;
-  std::unique_ptr<HistoryCursor> cursor_;
+  std::shared_ptr<HistoryScan> scan_;
+  std::shared_ptr<DigestJob> reading_;
 };
 
 }  // namespace quorate::server::mvcc

@@ -1,5 +1,6 @@
 // The part of Store that starts and steps its background work: compactions, checkpoints and hashes.
 #include <algorithm>
+#include <utility>
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
@@ -42,7 +43,7 @@ bool Store::HeldBack() const {
   return !readers_.empty() && *readers_.begin() < compact_revision_;
 }
 
-Status Store::CompactStep(StepBudget budget) {
+Status Store::CompactStep(StepBudget budget, const Readers& readers) {
   if (!compaction_due()) return {};
   CHECK(settled());
   if (!compaction_) compaction_.emplace(compact_revision_);
@@ -54,7 +55,9 @@ Status Store::CompactStep(StepBudget budget) {
         (checkpoint_ && id.main > checkpoint_->begin) || (walk_ && id.main > walk_->head().begin);
     if (tombstone && unknown) NoteDropped(id, key, parts_.batch);
   };
-  const Compaction::Parts parts{*parts_.backend, *index_, digests_, delete_row};
+  ReadBudget reads(ReadBudget::kUnlimited, readers);
+  const auto source = [&] { return SourceFor(reads); };
+  const Compaction::Parts parts{source, reads, *index_, digests_, delete_row};
   if (!TRY(compaction_->Step(parts, budget))) return {};
   QUORATE_CRASH_SITE("mvcc.before_finished_compaction");
   finished_compact_revision_ = compaction_->at();
@@ -67,20 +70,20 @@ Status Store::CompactStep(StepBudget budget) {
 
 bool Store::checkpoint_due() const {
   const std::size_t keys = index_->key_count();
-  return changes_since_checkpoint_ > std::max(kCheckpointChanges, keys / 2) ||
-         bytes_since_checkpoint_ > std::max(kCheckpointBytes, keys * kCheckpointBytesPerKey);
+  return since_checkpoint_.rows > std::max(kCheckpointChanges, keys / 2) ||
+         since_checkpoint_.bytes > std::max(kCheckpointBytes, keys * kCheckpointBytesPerKey);
 }
 
 bool Store::checkpoint_worthwhile() const {
-  return changes_since_checkpoint_ > std::max(kCheckpointChangesIdle, index_->key_count() / 32);
+  return since_checkpoint_.rows > std::max(kCheckpointChangesIdle, index_->key_count() / 32);
 }
 
 bool Store::CheckpointStep(std::size_t keys_max) {
   CHECK(settled());
   if (!walk_) {
     walk_.emplace(checkpoint_, revision_);
-    changes_since_checkpoint_ = 0;
-    bytes_since_checkpoint_ = 0;
+    since_checkpoint_.rows = 0;
+    since_checkpoint_.bytes = 0;
   }
   if (!walk_->Step(*index_, keys_max, parts_.batch)) return false;
   checkpoint_ = walk_->head();
@@ -91,17 +94,20 @@ bool Store::CheckpointStep(std::size_t keys_max) {
 // During a compaction, only the rows of existing keys are sure to stay. After a restart, the index
 // may even list rows that the compaction has already removed.
 HistoryCount Store::CountNow() const {
+  if (frozen_) return frozen_->count;
   HistoryCount count{revision_, compact_revision_, count_.totals};
   if (finished_compact_revision_ < compact_revision_) count.totals.rows = count.totals.keys;
   return count;
 }
 
 bool Store::RenewCount(std::int64_t lag_max) {
+  const bool confirms = std::exchange(origin_.is_confirmation_owed, false);
+  if (confirms) parts_.batch->Delete(Family::kIndex, storage::kUnconfirmedCopy);
   const auto& stored = count_.stored;
   const bool is_recent = stored && stored->compact_revision == compact_revision_ &&
                          count_.finished_compaction == finished_compact_revision_ &&
                          revision_.value - stored->revision.value <= lag_max;
-  if (is_recent || revision_ == Revision{1}) return false;
+  if (is_recent || revision_ == Revision{1}) return confirms;
   PutHistoryCount(count_.stored.emplace(CountNow()), parts_.batch);
   count_.finished_compaction = finished_compact_revision_;
   return true;
@@ -110,8 +116,8 @@ bool Store::RenewCount(std::int64_t lag_max) {
 void Store::NoteWritten(const Written& change, std::string_view record) {
   digests_.Add(change.id, change.deleted, record);
   count_.totals.Add(change.id, change.deleted, change.previous);
-  ++changes_since_checkpoint_;
-  bytes_since_checkpoint_ += record.size();
+  ++since_checkpoint_.rows;
+  since_checkpoint_.bytes += record.size();
 }
 
 Result<std::unique_ptr<HashTask>> Store::StartHash(Revision at) {

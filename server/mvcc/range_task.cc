@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "foundation/base/check.h"
 #include "foundation/base/fields.h"
-#include "server/mvcc/record_reader.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -35,7 +33,8 @@ RangeTask::RangeTask(Store& store, const RangeQuery& query, const ReadView& view
       at_(at),
       // Inside a transaction, the keys that it has yet to change are those of the revision before.
       pin_(store.Pin(at.ends_revision() ? at.main : Revision{at.main.value - 1})),
-      scan_(*store.index_, KeyRange::FromEtcd(key_, range_end_), at) {
+      scan_(store, KeyRange::FromEtcd(key_, range_end_), at,
+            query.target == RangeQuery::Target::kValue ? SIZE_MAX : 0) {
   query_.key = key_;
   query_.range_end = range_end_;
   answer_.revision = view.revision();
@@ -47,14 +46,15 @@ RangeTask::RangeTask(Store& store, const RangeQuery& query, const ReadView& view
 Result<bool> RangeTask::Step(ReadBudget& budget) {
   if (!TRY(Measure(budget))) return false;
   TRY(CheckSize(bytes_));
-  answer_.body.reserve(bytes_to_reserve());
-  const bool done = TRY(Write(budget, &answer_.body));
-  TRY(CheckSize(answer_.body.size()));
+  body_.Reserve(bytes_to_reserve());
+  const bool done = TRY(Write(budget, body_));
+  TRY(CheckSize(body_.size()));
   return done;
 }
 
 RangeAnswer RangeTask::Take() {
   CHECK(phase_ == Phase::kWritten);
+  answer_.body = std::move(body_).Flatten();
   return std::move(answer_);
 }
 
@@ -67,18 +67,20 @@ Result<bool> RangeTask::MeasureSort(ReadBudget& budget) {
   const bool by_value = query_.target == RangeQuery::Target::kValue;
   if (!ranking_ || (!by_value && query_.limit > 0 && query_.limit <= kUnmeasuredSortRowsMax))
     return true;
-  const auto add = [&](const KeyState& key) -> Result<bool> {
+  const auto never = [](const KeyState& /*key*/) { return false; };
+  const auto add = [&](const KeyState& key, std::string_view /*value*/) -> Result<bool> {
     const std::size_t bytes =
         kSortedRowBytes + (by_value ? kSortedRowBytes + key.stamp.value_bytes() : 0);
     sort_bytes_ += bytes;
     sort_row_bytes_max_ = std::max(sort_row_bytes_max_, bytes);
     return true;
   };
-  if (!TRY(scan_.Step(budget, add))) return false;
+  if (!TRY(scan_.Step(budget, never, add))) return false;
   scan_.Restart();
+  const std::size_t ahead = by_value ? std::min(sort_bytes_, RecordReader::kAheadBytesDefault) : 0;
   if (query_.limit > 0 && query_.limit < INT32_MAX) {
     sort_bytes_ =
-        std::min(sort_bytes_, sort_row_bytes_max_ * static_cast<std::size_t>(query_.limit));
+        std::min(sort_bytes_, ahead + sort_row_bytes_max_ * static_cast<std::size_t>(query_.limit));
   }
   return true;
 }
@@ -120,23 +122,30 @@ void RangeTask::BeginCount() {
   rest_.emplace(*store_.index_, store_.count_cache_, KeyRange::FromEtcd(from, range_end_), at_);
 }
 
-Result<bool> RangeTask::Passes(KeyState& key, ReadBudget& budget) {
-  if (!query_.AdmitsMod(key.stamp.main())) return false;
-  if (!query_.filters_create()) return true;
-  TRY(RecordReader::Complete(store_, budget, &key));
-  return query_.AdmitsCreate(key.create_revision);
+bool RangeTask::Passes(const KeyState& key) const {
+  return query_.AdmitsMod(key.stamp.main()) && query_.AdmitsCreate(key.create_revision);
+}
+
+template <typename Visit>
+Result<bool> RangeTask::ScanFiltered(ReadBudget& budget, Visit visit) {
+  const auto needs_record = [this](const KeyState& key) {
+    return !key.complete && query_.filters_create() && query_.AdmitsMod(key.stamp.main());
+  };
+  return scan_.Step(budget, needs_record,
+                    [&](const KeyState& key, std::string_view /*value*/) -> Result<bool> {
+                      if (Passes(key) && !visit(key)) return false;
+                      ++scanned_;
+                      return true;
+                    });
 }
 
 // Adds up the rows of the answer in key order, up to the limit.
 Result<bool> RangeTask::Tally(ReadBudget& budget) {
-  return scan_.Step(budget, [&](KeyState& key) -> Result<bool> {
-    if (TRY(Passes(key, budget))) {
-      answer_.more = !Fits(key);
-      if (answer_.more) return false;
-      ++answer_.rows;
-      bytes_ += MeasureRow(key);
-    }
-    ++scanned_;
+  return ScanFiltered(budget, [this](const KeyState& key) {
+    answer_.more = !Fits(key);
+    if (answer_.more) return false;
+    ++answer_.rows;
+    bytes_ += MeasureRow(key);
     return true;
   });
 }
@@ -168,103 +177,100 @@ Result<bool> RangeTask::ScanIntoRanking(ReadBudget& budget) {
   // A quirk of etcd: with a target but no order, it sorts only the first limit + 1 keys.
   const bool cuts_first =
       query_.order == RangeQuery::Order::kNone && query_.limit > 0 && !query_.has_filters();
-  std::vector<Ranking::Row> unread;  // rows that wait for their values
-  std::size_t next = 0;
-  RecordReader reader(store_, budget, [&](std::string_view bytes) -> Status {
-    const Record record = TRY(store_.DecodeStored(bytes));
-    ranking_->Offer(unread[next++], record.value, budget);
-    return CheckSize(ranking_->value_bytes());
-  });
-  const auto visit = [&](KeyState& key) -> Result<bool> {
+  using Target = RangeQuery::Target;
+  const bool needs_counters = query_.filters_create() || query_.target == Target::kVersion ||
+                              query_.target == Target::kCreate;
+  const auto needs_record = [&](const KeyState& key) {
+    if (!key.complete && needs_counters) return query_.AdmitsMod(key.stamp.main());
+    return query_.target == Target::kValue && Passes(key);
+  };
+  const auto visit = [&](const KeyState& key, std::string_view value) -> Result<bool> {
     if (cuts_first && scanned_ > query_.limit) return false;
     ++scanned_;
-    if (!TRY(Passes(key, budget))) return true;
-    const std::int64_t number = TRY(SortNumber(key, budget));
-    const Ranking::Row row{key.entry, MeasureRow(key), number};
-    if (query_.target == RangeQuery::Target::kValue) {
-      unread.push_back(row);
-      TRY(reader.Add(key));
-    } else {
-      ranking_->Offer(row, {}, budget);
-    }
+    if (!Passes(key)) return true;
+    ranking_->Offer({key.entry, MeasureRow(key), SortNumber(key)}, value, budget);
+    TRY(CheckSize(ranking_->value_bytes()));
     return true;
   };
-  const bool ended = TRY(scan_.Step(budget, visit));
-  TRY(reader.Flush());
-  return ended;
+  return scan_.Step(budget, needs_record, visit);
 }
 
-Result<std::int64_t> RangeTask::SortNumber(KeyState& key, ReadBudget& budget) {
+std::int64_t RangeTask::SortNumber(const KeyState& key) const {
   switch (query_.target) {
     case RangeQuery::Target::kKey:
       return scanned_;
     case RangeQuery::Target::kMod:
       return key.stamp.main().value;
     case RangeQuery::Target::kVersion:
-      TRY(RecordReader::Complete(store_, budget, &key));
       return key.version;
     case RangeQuery::Target::kCreate:
-      TRY(RecordReader::Complete(store_, budget, &key));
       return key.create_revision.value;
     case RangeQuery::Target::kValue:
       break;
   }
-  return std::int64_t{0};
+  return 0;
 }
 
-Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords* lazy) {
+Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes) {
   CHECK(phase_ == Phase::kMeasured);
-  if (written_ < answer_.rows) {
-    if (ranking_ && !TRY(Rank(budget))) return false;
-    RecordReader reader(store_, budget, [this, out](std::string_view record) {
-      fields::AppendText(*out, query_.rows_field, record);
-      return Status();
-    });
-    if (bytes_ <= kCachedAnswerBytesMax) {
-      reader.FillCache();
-    } else if (lazy != nullptr) {
-      reader.ShareCached([this, out, lazy](const CachedRecord& record) {
-        fields::AppendLength(*out, query_.rows_field, record.size());
-        lazy->push_back({out->size(), record});
-      });
-    }
-    const bool ended = TRY(WriteRows(budget, reader, out));
-    TRY(reader.Flush());
-    if (!ended && written_ < answer_.rows) return false;
+  if (ranking_ && answer_.rows > 0 && !TRY(Rank(budget))) return false;
+  if (reader_ == nullptr) {
+    reader_ = std::make_unique<RecordReader>(
+        store_,
+        RecordReader::Options{.field = query_.rows_field,
+                              .value_bytes_max = query_.keys_only ? 0 : SIZE_MAX,
+                              .fills_cache = !query_.keys_only && bytes_ <= kCachedAnswerBytesMax});
   }
-  CHECK(written_ == answer_.rows);
-  AppendSummary(out);
+  reader_->set_ahead_bytes(ahead_bytes);
+  TRY(TakeBatches(budget, out));
+  while (selected_ < answer_.rows || !reader_->empty()) {
+    TRY(SelectRows(budget, out));
+    const bool selects_more = selected_ < answer_.rows;
+    if (selects_more && !reader_->full()) return false;  // the budget is spent
+    if (reader_->empty()) break;
+    // With a pool, a step ends when the reader is full, however fast the threads are.
+    if (!TRY(reader_->Await(budget)) || (selects_more && budget.has_pool())) return false;
+    TRY(TakeBatches(budget, out));
+  }
+  AppendSummary(&out.tail());
   phase_ = Phase::kWritten;
   return true;
 }
 
-// Scanning the index again costs less than to remember the rows, of which there may be millions.
-Result<bool> RangeTask::WriteRows(ReadBudget& budget, RecordReader& reader, std::string* out) {
-  if (!ranking_) {
-    return scan_.Step(budget, [&](KeyState& key) -> Result<bool> {
-      if (TRY(Passes(key, budget))) TRY(WriteRow(key, budget, reader, out));
-      return written_ < answer_.rows;
-    });
-  }
-  while (written_ < answer_.rows) {
-    if (budget.spent()) return false;
-    const KeyEntry& entry = ranking_->entry(static_cast<std::size_t>(written_));
-    std::optional<KeyState> key = store_.index_->StateAt(entry, at_);
-    CHECK(key.has_value());
-    TRY(WriteRow(*key, budget, reader, out));
-  }
-  return true;
+Status RangeTask::TakeBatches(ReadBudget& budget, Rope& out) {
+  while (reader_->ready() && TRY(reader_->Await(budget))) out.Append(reader_->Take());
+  return {};
 }
 
-Status RangeTask::WriteRow(KeyState& key, ReadBudget& budget, RecordReader& reader,
-                           std::string* out) {
-  ++written_;
-  if (!query_.keys_only) return reader.Add(key);
-  TRY(RecordReader::Complete(store_, budget, &key));
+// Scanning the index again costs less than to remember the rows, of which there may be millions.
+Status RangeTask::SelectRows(ReadBudget& budget, Rope& out) {
+  const auto has_room = [this] { return selected_ < answer_.rows && !reader_->full(); };
+  if (ranking_) {
+    while (has_room() && !budget.spent()) {
+      const KeyEntry& entry = ranking_->entry(static_cast<std::size_t>(selected_));
+      const std::optional<KeyState> key = store_.index_->StateAt(entry, at_);
+      CHECK(key.has_value());
+      SelectRow(*key, budget, out);
+    }
+  } else if (has_room()) {
+    const bool ended = TRY(ScanFiltered(budget, [&](const KeyState& key) {
+      SelectRow(key, budget, out);
+      if (reader_->full()) scan_.Pause();
+      return selected_ < answer_.rows;
+    }));
+    CHECK(!ended || selected_ == answer_.rows);
+  }
+  reader_->Flush(budget);
+  return {};
+}
+
+void RangeTask::SelectRow(const KeyState& key, ReadBudget& budget, Rope& out) {
+  ++selected_;
+  if (!query_.keys_only || !key.complete || !reader_->empty()) return reader_->Add(key, budget);
   budget.Spend(1);
   budget.SpendOnBytes(key.key().size());
-  AppendRecord(*out, query_.rows_field, WithoutValue(key));
-  return {};
+  AppendRecord(out.tail(), query_.rows_field, WithoutValue(key));
+  out.SealLongTail();
 }
 
 void RangeTask::AppendSummary(std::string* out) const {

@@ -2,7 +2,7 @@
 //
 // A task first measures its answer, and then writes it. Measuring needs only the index, except for
 // a range with a limit that is sorted by value. So an answer that is too large is refused before it
-// takes any memory, and every other one is written once, into a buffer of the right size.
+// takes any memory. To write, the loop selects the rows, and the reader pool does the rest.
 //
 //   const auto task = TRY(store.StartRange(query));
 //   if (TRY(task->Step(budget))) Send(task->Take().body);  // else step again in a later turn
@@ -16,21 +16,21 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "foundation/base/result.h"
-#include "server/mvcc/lazy_response.h"
 #include "server/mvcc/range.h"
 #include "server/mvcc/range_count.h"
 #include "server/mvcc/range_scan.h"
 #include "server/mvcc/ranking.h"
 #include "server/mvcc/read_budget.h"
+#include "server/mvcc/record_reader.h"
+#include "server/mvcc/rope.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::mvcc {
-
-class RecordReader;
 
 class RangeTask {
  public:
@@ -45,7 +45,7 @@ class RangeTask {
     ReadBudget budget(units);
     return Step(budget);
   }
-  // REQUIRES: the last Step returned true.
+  // REQUIRES: the last Step returned true. After Write, the answer has no body.
   RangeAnswer Take();
 
   // An optional first step, from the index alone. Returns true when sort_bytes() is known: about
@@ -59,24 +59,28 @@ class RangeTask {
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_to_reserve() const;
   bool exact() const { return exact_; }  // whether bytes() is exact
-  // Appends the next part of the body. Returns true when it is complete. With `lazy`, a large body
-  // may leave records out, and adds them there. REQUIRES: Measure has returned true, and Write has
-  // not.
-  Result<bool> Write(ReadBudget& budget, std::string* out, LazyRecords* lazy = nullptr);
+  // Appends the next part of the body, and has about `ahead_bytes` more of it read. Returns true
+  // when it is complete. REQUIRES: Measure has returned true, and Write has not.
+  Result<bool> Write(ReadBudget& budget, Rope& out,
+                     std::size_t ahead_bytes = RecordReader::kAheadBytesDefault);
 
  private:
   enum class Phase { kSelect, kCount, kMeasured, kWritten };
 
-  Result<bool> Passes(KeyState& key, ReadBudget& budget);
+  // Scans the range. `visit` gets the keys that pass the filters.
+  template <typename Visit>
+  Result<bool> ScanFiltered(ReadBudget& budget, Visit visit);
+  bool Passes(const KeyState& key) const;
   Result<bool> Tally(ReadBudget& budget);
   bool Fits(const KeyState& key);
   Result<bool> Rank(ReadBudget& budget);
   Result<bool> ScanIntoRanking(ReadBudget& budget);
-  Result<std::int64_t> SortNumber(KeyState& key, ReadBudget& budget);
+  std::int64_t SortNumber(const KeyState& key) const;
   void BeginCount();
   std::size_t MeasureRow(const KeyState& key);
-  Result<bool> WriteRows(ReadBudget& budget, RecordReader& reader, std::string* out);
-  Status WriteRow(KeyState& key, ReadBudget& budget, RecordReader& reader, std::string* out);
+  Status SelectRows(ReadBudget& budget, Rope& out);
+  void SelectRow(const KeyState& key, ReadBudget& budget, Rope& out);
+  Status TakeBatches(ReadBudget& budget, Rope& out);
   void AppendSummary(std::string* out) const;
   Status CheckSize(std::size_t bytes) const;
 
@@ -93,11 +97,13 @@ class RangeTask {
   bool ranked_ = false;
   bool exact_ = true;           // the index has the counters of every measured row
   std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
-  std::int64_t written_ = 0;    // rows
+  std::int64_t selected_ = 0;   // rows that are written, or given to reader_
   std::size_t bytes_ = 0;       // of the body
   std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
   std::size_t sort_bytes_ = 0;
   std::size_t sort_row_bytes_max_ = 0;
+  std::unique_ptr<RecordReader> reader_;  // while the rows are written
+  Rope body_;                             // of Step
   RangeAnswer answer_;
 };
 

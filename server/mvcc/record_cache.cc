@@ -26,18 +26,28 @@ RecordCache::RecordCache(std::size_t bytes_max) : bytes_max_(bytes_max) {
   entries_.reserve(bytes_max / kChargeMin + 1);  // rehashing a large table would stall the loop
 }
 
+bool RecordCache::Admits(RevisionId id, std::size_t record_bytes) const {
+  return record_bytes <= std::min(bytes_max_ / 64, kCachedRecordBytesMax) && !Contains(id);
+}
+
+CachedRecord RecordCache::Pack(std::string_view record, std::string& scratch) {
+  return ChargeFor(record.size()) == kChargeMin ? CachedRecord::Copy(record)
+                                                : CachedRecord::Compress(record, scratch);
+}
+
 void RecordCache::Add(RevisionId id, std::string_view record) {
-  if (record.size() > std::min(bytes_max_ / 64, kCachedRecordBytesMax) || Contains(id)) return;
-  CachedRecord cached = ChargeFor(record.size()) == kChargeMin
-                            ? CachedRecord::Copy(record)
-                            : CachedRecord::Compress(record, buffer_);
-  const std::size_t charge = ChargeFor(cached.stored_bytes());
+  if (Admits(id, record.size())) Add(id, Pack(record, buffer_));
+}
+
+void RecordCache::Add(RevisionId id, CachedRecord record) {
+  if (!Admits(id, record.size())) return;
+  const std::size_t charge = ChargeFor(record.stored_bytes());
   // Records that were read get a second chance, but one call passes only a few of them.
   for (int passed = 0; bytes_ + charge > bytes_max_; ++passed) {
     if (passed == 64 || clock_.empty()) return;
     AdvanceHand();
   }
-  entries_.emplace(id, Entry{std::move(cached)});
+  entries_.emplace(id, Entry{std::move(record)});
   bytes_ += charge;
   clock_.push_back(id);
   // Without pressure the hand does not move, and names of records that have left would pile up.

@@ -36,6 +36,9 @@ class RecordCache {
 
   // Ignores a record that is larger than a 64th of the cache.
   void Add(RevisionId id, std::string_view record);
+  // Add in two parts, of which the first may run on any thread.
+  static CachedRecord Pack(std::string_view record, std::string& scratch);
+  void Add(RevisionId id, CachedRecord record);
   // A newer record of the same key, or its deletion, has replaced this one.
   void NoteReplaced(RevisionId id);
 
@@ -56,6 +59,7 @@ class RecordCache {
   };
   using Entries = std::unordered_map<RevisionId, Entry, Hash>;
 
+  bool Admits(RevisionId id, std::size_t record_bytes) const;
   void Erase(Entries::iterator entry);
   void AdvanceHand();
 

@@ -1,78 +1,170 @@
 #include "server/mvcc/record_reader.h"
 
-#include <string>
+#include <algorithm>
+#include <optional>
+#include <string_view>
 #include <utility>
 
+#include "foundation/base/check.h"
+#include "foundation/base/fields.h"
+#include "foundation/base/site.h"
+
 namespace quorate::server::mvcc {
+namespace {
 
-Status RecordReader::Complete(Store& store, ReadBudget& budget, KeyState* key) {
-  if (key->complete) return {};
-  const std::string_view bytes = TRY(store.View(key->stamp.id(), &store.scratch_));
-  budget.SpendOnRecord(bytes.size());
-  const Record record = TRY(store.DecodeStored(bytes));
-  key->create_revision = record.create_revision;
-  key->version = record.version;
-  key->lease = record.lease;
-  key->complete = true;
-  return {};
-}
+constexpr std::size_t kBatchRowsMax = 128;
+constexpr std::size_t kBatchBytesMax = std::size_t{256} << 10U;
+constexpr std::size_t kBatchesAheadMin = 4;
+constexpr std::size_t kBatchesAheadMax = 16;
+constexpr std::size_t kOnLoopBytesMax = std::size_t{64} << 10U;
+constexpr std::size_t kEncodedRowOverhead = 64;  // at most, beyond key and value
+constexpr std::size_t kCacheLookupCost = 2;
 
-Status RecordReader::Add(const KeyState& key) {
-  budget_.SpendOnRecord(key.stamp.value_bytes());
-  batch_.push_back(key.stamp.id());
-  return batch_.size() < kBatchRecords ? Status() : Flush();
-}
+}  // namespace
 
-Status RecordReader::Flush() {
-  if (batch_.size() == 1) {
-    TRY(ReadOne(batch_.front()));
-  } else if (!batch_.empty()) {
-    TRY(ReadBatch());
+struct RecordReader::Batch final : Job {
+  struct Row {
+    RevisionId id;
+    std::optional<CachedRecord> record;  // nullopt: it is read from `source`
+  };
+
+  explicit Batch(const Options& given) : options(given) {}
+
+  Status Work() override {
+    Status status = EncodeRows();
+    source.reset();
+    rows.clear();
+    return status;
   }
-  batch_.clear();
-  return {};
-}
 
-Status RecordReader::ReadOne(RevisionId id) {
-  const CachedRecord* cached = visit_cached_ ? store_.cache_.FindStored(id) : nullptr;
-  if (cached != nullptr && cached->size() >= kSharedRecordBytesMin) {
-    visit_cached_(*cached);
+  Status EncodeRows() {
+    encoded.reserve(encoded_bytes_max);
+    std::vector<RowName> names;
+    std::vector<std::string_view> keys;
+    names.reserve(rows.size());  // the keys point into it
+    for (const Row& row : rows) {
+      if (!row.record) keys.push_back(names.emplace_back(row.id, false).text());
+    }
+    std::string scratch;
+    auto next = rows.begin();
+    const auto encode_cached = [&]() -> Status {
+      for (; next != rows.end(); ++next) {
+        const std::optional<CachedRecord>& cached = next->record;
+        if (!cached) break;
+        TRY(EncodeRow(cached->View(scratch)));
+      }
+      return {};
+    };
+    TRY(encode_cached());
+    if (keys.empty()) return {};
+    return source->ReadMany(storage::Family::kRev, keys, [&](std::string_view bytes) -> Status {
+      if (options.fills_cache) fetched.emplace_back(next->id, RecordCache::Pack(bytes, scratch));
+      ++next;
+      TRY(EncodeRow(bytes));
+      return encode_cached();
+    });
+  }
+
+  Status EncodeRow(std::string_view bytes) {
+    if (options.value_bytes_max == SIZE_MAX) {
+      fields::AppendText(encoded, options.field, bytes);
+      return {};
+    }
+    Record record;
+    if (!Decode(bytes, &record)) return DamagedStore("a record cannot be decoded");
+    record.value = record.value.substr(0, options.value_bytes_max);
+    AppendRecord(encoded, options.field, record);
     return {};
   }
-  const std::string_view record = TRY(store_.View(id, &store_.scratch_));
-  return visit_(record);
+
+  const Options options;
+  std::vector<Row> rows;
+  std::shared_ptr<const storage::Reader> source;
+  std::size_t stored_bytes = 0;
+  std::size_t encoded_bytes_max = 0;
+  std::string encoded;
+  std::vector<std::pair<RevisionId, CachedRecord>> fetched;  // for the cache
+};
+
+bool RecordReader::full() const {
+  return open_ == nullptr &&
+         (ahead_bytes_ >= options_.ahead_bytes || started_.size() >= kBatchesAheadMax);
 }
 
-Status RecordReader::ReadBatch() {
-  std::vector<bool> in_memory;
-  std::vector<RowName> names;
-  std::vector<std::string_view> keys;
-  in_memory.reserve(batch_.size());
-  names.reserve(batch_.size());  // the keys point into it
-  keys.reserve(batch_.size());
-  for (const RevisionId id : batch_) {
-    const CachedRecord* cached = store_.cache_.FindStored(id);
-    if (cached != nullptr && visit_cached_) cached->PrepareCopy();
-    in_memory.push_back(cached != nullptr || store_.FindPending(id));
-    if (!in_memory.back()) keys.push_back(names.emplace_back(id, false).text());
+void RecordReader::Add(const KeyState& key, ReadBudget& budget) {
+  if (open_ == nullptr) open_ = std::make_shared<Batch>(options_);
+  Batch::Row row{key.stamp.id(), std::nullopt};
+  if (options_.value_bytes_max == 0 && key.complete) {
+    row.record = CachedRecord::Copy(Encode(WithoutValue(key)));
+  } else if (const CachedRecord* cached = store_.cache_.FindStored(row.id);
+             cached != nullptr && !QUORATE_SITE("mvcc.cache_miss")) {
+    row.record = *cached;
+  } else if (const auto pending = store_.FindPending(row.id)) {
+    row.record = CachedRecord::Copy(*pending);
+    budget.SpendOnBytes(pending->size());
   }
-  std::size_t next = 0;
-  const auto visit_those_in_memory = [&]() -> Status {
-    for (; next < batch_.size() && in_memory[next]; ++next) TRY(ReadOne(batch_[next]));
-    return {};
-  };
-  // These go into the cache last, because they could replace a record that has yet to be visited.
-  std::vector<std::pair<RevisionId, std::string>> to_cache;
-  const auto visit_read = [&](std::string_view record) -> Status {
-    if (fills_cache_) to_cache.emplace_back(batch_[next], record);
-    ++next;
-    TRY(visit_(record));
-    return visit_those_in_memory();
-  };
-  TRY(visit_those_in_memory());
-  if (!keys.empty()) TRY(store_.parts_.backend->ReadMany(storage::Family::kRev, keys, visit_read));
-  for (const auto& [id, record] : to_cache) store_.cache_.Add(id, record);
-  return {};
+  open_->rows.push_back(std::move(row));
+
+  const std::size_t value = key.stamp.value_bytes();
+  const std::size_t encoded =
+      kEncodedRowOverhead + key.key().size() + std::min(value, options_.value_bytes_max);
+  open_->stored_bytes += key.key().size() + value;
+  open_->encoded_bytes_max += encoded;
+  ahead_bytes_ += encoded;
+  budget.Spend(budget.has_pool() ? kCacheLookupCost
+                                 : ReadBudget::kRecordCost + value / ReadBudget::kBytesPerUnit);
+  if (open_->rows.size() == kBatchRowsMax || open_->stored_bytes >= kBatchBytesMax ||
+      open_->encoded_bytes_max >= options_.ahead_bytes / kBatchesAheadMin) {
+    Start(budget);
+  }
+}
+
+void RecordReader::Flush(ReadBudget& budget) {
+  if (open_ == nullptr) return;
+  const bool is_small = started_.empty() && open_->stored_bytes <= kOnLoopBytesMax;
+  if (!is_small || !budget.has_pool() || !FindInMemory(*open_, budget)) return Start(budget);
+  budget.SpendOnBytes(open_->stored_bytes);
+  started_.emplace_back(std::move(open_))->Run();
+}
+
+bool RecordReader::FindInMemory(Batch& batch, ReadBudget& budget) {
+  for (Batch::Row& row : batch.rows) {
+    if (row.record) continue;
+    budget.Spend(ReadBudget::kRecordCost);
+    const auto record = store_.FindInBackendMemory(row.id);
+    if (!record) return false;
+    row.record = CachedRecord::Copy(*record);
+    if (options_.fills_cache) store_.cache_.Add(row.id, *record);
+  }
+  return true;
+}
+
+void RecordReader::Start(ReadBudget& budget) {
+  const auto is_cached = [](const Batch::Row& row) { return row.record.has_value(); };
+  if (!std::ranges::all_of(open_->rows, is_cached)) open_->source = store_.SourceFor(budget);
+  const std::size_t units = open_->rows.size() * ReadBudget::kRecordCost +
+                            open_->stored_bytes / ReadBudget::kBytesPerUnit;
+  budget.Start(started_.emplace_back(std::move(open_)), units);
+}
+
+bool RecordReader::ready() const {
+  return !started_.empty() && started_.front()->finished();
+}
+
+Result<bool> RecordReader::Await(ReadBudget& budget) {
+  CHECK(!started_.empty());
+  const Result<bool> finished = budget.Await(*started_.front());
+  if (!finished.ok()) return store_.parts_.backend->Report(finished.error());
+  return *finished;
+}
+
+std::string RecordReader::Take() {
+  CHECK(ready());
+  const std::shared_ptr<Batch> batch = std::move(started_.front());
+  started_.erase(started_.begin());
+  ahead_bytes_ -= batch->encoded_bytes_max;
+  for (auto& [id, record] : batch->fetched) store_.cache_.Add(id, std::move(record));
+  return std::move(batch->encoded);
 }
 
 }  // namespace quorate::server::mvcc

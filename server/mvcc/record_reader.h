@@ -1,21 +1,24 @@
-// RecordReader: reads the records of many keys, in batches, and charges them to a budget.
+// RecordReader: has the reader pool fetch, decompress and encode the records of many keys.
 //
-//   RecordReader reader(store, budget, visit);
-//   for (const KeyState& key : keys) TRY(reader.Add(key));
-//   TRY(reader.Flush());  // visit has now seen every record, in the order of Add
+// The keys are grouped into batches, several of which are read at a time. Each batch becomes the
+// bytes of a repeated protobuf field, and they are taken in the order of Add. A few records that
+// are in memory are encoded on the loop, which costs less than the handover.
 //
-// Ownership: borrows the store and the budget. The bytes that visit gets are valid during the call.
-// Thread: the raft+apply loop; the store must not change while a reader lives.
+//   while (!reader.full()) reader.Add(NextKey(), budget);
+//   reader.Flush(budget);
+//   if (TRY(reader.Await(budget))) Use(reader.Take());
+//
+// Ownership: borrows the store. The caller pins what it adds, and calls Flush before its step ends.
+// Thread: the raft+apply loop.
 #pragma once
 
 #include <cstddef>
-#include <functional>
-#include <string_view>
-#include <utility>
+#include <cstdint>
+#include <memory>
+#include <string>
 #include <vector>
 
 #include "foundation/base/result.h"
-#include "server/mvcc/cached_record.h"
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/record.h"
 #include "server/mvcc/store.h"
@@ -24,36 +27,41 @@ namespace quorate::server::mvcc {
 
 class RecordReader {
  public:
-  using Visit = std::function<Status(std::string_view record)>;
-  using VisitCached = std::function<void(const CachedRecord&)>;
+  static constexpr std::size_t kAheadBytesDefault = std::size_t{1} << 20U;
 
-  RecordReader(Store& store, ReadBudget& budget, Visit visit)
-      : store_(store), budget_(budget), visit_(std::move(visit)) {}
+  struct Options {
+    std::uint32_t field = 1;
+    std::size_t value_bytes_max = SIZE_MAX;  // longer values are cut
+    // Limits the batches that have not been taken. The last one may exceed it.
+    std::size_t ahead_bytes = kAheadBytesDefault;
+    bool fills_cache = false;  // a long scan would push out the records that are in use
+  };
 
-  // Batches bypass the record cache unless this is called, so that a long scan does not empty it.
-  void FillCache() { fills_cache_ = true; }
-  // From now on large records of the cache go to this function instead, as they are stored.
-  void ShareCached(VisitCached visit) { visit_cached_ = std::move(visit); }
-  Status Add(const KeyState& key);
-  Status Flush();
+  RecordReader(Store& store, const Options& options) : store_(store), options_(options) {}
 
-  // Makes the state complete. Reads the key's record at once if the index lacks something.
-  static Status Complete(Store& store, ReadBudget& budget, KeyState* key);
+  void set_ahead_bytes(std::size_t bytes) { options_.ahead_bytes = bytes; }
+  bool full() const;
+  void Add(const KeyState& key, ReadBudget& budget);
+  void Flush(ReadBudget& budget);
+
+  bool empty() const { return open_ == nullptr && started_.empty(); }
+  // Whether Await would not have to wait.
+  bool ready() const;
+  // Returns true when the oldest batch can be taken. REQUIRES: not empty after Flush.
+  Result<bool> Await(ReadBudget& budget);
+  std::string Take();
 
  private:
-  static constexpr std::size_t kBatchRecords = 64;
-  // Copying a smaller record costs less than sharing it.
-  static constexpr std::size_t kSharedRecordBytesMin = 1024;
+  struct Batch;
 
-  Status ReadOne(RevisionId id);
-  Status ReadBatch();
+  bool FindInMemory(Batch& batch, ReadBudget& budget);
+  void Start(ReadBudget& budget);
 
   Store& store_;
-  ReadBudget& budget_;
-  const Visit visit_;
-  VisitCached visit_cached_;
-  std::vector<RevisionId> batch_;
-  bool fills_cache_ = false;
+  Options options_;
+  std::shared_ptr<Batch> open_;
+  std::vector<std::shared_ptr<Batch>> started_;  // oldest first
+  std::size_t ahead_bytes_ = 0;
 };
 
 // The key's record without its value. Counters that the index lacks are 0, and take no bytes.

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
-
-#include "foundation/base/bytes.h"
-#include "foundation/base/crc32c.h"
-#include "server/mvcc/restore.h"
+#include <utility>
 
 namespace quorate::server::mvcc {
 namespace {
@@ -32,11 +29,6 @@ RevisionId IdInBlock(RevisionId base, std::uint32_t place) {
 
 }  // namespace
 
-void TextDigest::Append(const TextDigest& next) {
-  crc = Crc32cConcat(crc, next.crc, next.bytes);
-  bytes += next.bytes;
-}
-
 RowDigests::Blocks::iterator RowDigests::BlockOf(RevisionId id) {
   if (blocks_.empty()) return blocks_.end();
   if (const auto last = std::prev(blocks_.end()); last->first <= id) return last;
@@ -48,8 +40,12 @@ bool RowDigests::SameSideOfStart(RevisionId a, RevisionId b) const {
   return (a.main <= stored_) == (b.main <= stored_);
 }
 
-// ReadStored uses this too: its rows are the newest on their side of the start.
 void RowDigests::Add(RevisionId id, bool tombstone, std::string_view value) {
+  AddDigest(id, tombstone, TextDigest::OfRow(RowName(id, tombstone).text(), value));
+}
+
+// The row is the newest on its side of the start.
+void RowDigests::AddDigest(RevisionId id, bool tombstone, const TextDigest& digest) {
   auto block = BlockOf(id);
   std::optional<std::uint32_t> place;
   if (block != blocks_.end() && block->second.rows.size() < kDigestBlockRows &&
@@ -60,11 +56,9 @@ void RowDigests::Add(RevisionId id, bool tombstone, std::string_view value) {
     block = blocks_.try_emplace(id).first;
     block->second.rows.reserve(kDigestBlockRows);
   }
-  const RowName name(id, tombstone);
-  const std::size_t size = (name.text().size() + value.size()) * 2 + (tombstone ? 1 : 0);
-  block->second.rows.push_back({.place = place.value_or(0),
-                                .crc = Crc32c(Crc32c(0, AsBytes(name.text())), AsBytes(value)),
-                                .size = static_cast<std::uint32_t>(size)});
+  const std::size_t size = digest.bytes * 2 + (tombstone ? 1 : 0);
+  block->second.rows.push_back(
+      {.place = place.value_or(0), .crc = digest.crc, .size = static_cast<std::uint32_t>(size)});
   block->second.digest.reset();
 }
 
@@ -104,27 +98,38 @@ bool RowDigests::MergeWithNext(Blocks::iterator left) {
   return true;
 }
 
-Result<bool> RowDigests::ReadStored(const storage::Reader& backend, StepBudget& budget) {
+Result<bool> RowDigests::ReadStored(const Source& source, StepBudget& budget, ReadBudget& reads) {
   if (!unread_) return true;
-  const auto cursor =
-      backend.Scan(storage::Family::kRev, *unread_, RowName({stored_ + 1, 0}, false).text());
-  for (; cursor->Valid() && !budget.spent(); cursor->Next()) {
-    const auto row = DecodeRowName(cursor->key());
-    if (!row) return DamagedStore("row " + ToHex(cursor->key()));
-    const std::string_view value = cursor->value();
-    Add(row->id, row->tombstone, value);
-    budget.Charge(1, value.size());
+  const StepBudget portion = budget.WithoutTimeLimit();
+  if (reading_ == nullptr) StartReading(source, *unread_, portion, reads);
+  if (!TRY(reads.Await(*reading_))) return false;
+  const std::shared_ptr<DigestJob> read = std::move(reading_);
+  for (const DigestJob::Row& row : read->rows()) {
+    AddStored(row);
+    budget.Charge(1, row.digest.bytes);
   }
-  TRY(cursor->status());
-  unread_.reset();
-  if (cursor->Valid()) unread_.emplace(cursor->key());
+  if (read->is_last()) unread_.reset();
+  if (unread_ && reads.has_pool()) StartReading(source, *unread_, portion, reads);
   return !unread_;
 }
 
-void RowDigests::AddStored(std::string_view name, const DecodedRow& row, std::string_view value) {
-  if (!unread_ || name < *unread_ || row.id.main > stored_) return;
-  Add(row.id, row.tombstone, value);
-  unread_->assign(name).push_back('\0');
+// Each job has a view of its own, so a paused compaction does not delay a received snapshot.
+void RowDigests::StartReading(const Source& source, RevisionId from, const StepBudget& budget,
+                              const ReadBudget& reads) {
+  const auto open = [from, end = stored_ + 1](const storage::Reader& reader) {
+    return reader.Scan(storage::Family::kRev, RowName(from, false).text(),
+                       RowName({end, 0}, false).text());
+  };
+  reading_ = std::make_shared<DigestJob>(std::make_shared<HistoryScan>(HistoryScan{source(), open}),
+                                         budget);
+  reads.Start(reading_, ReadBudget::kSlice);
+}
+
+void RowDigests::AddStored(const DigestJob::Row& row) {
+  const RevisionId id = row.name.id;
+  if (!unread_ || id < *unread_ || id.main > stored_) return;
+  AddDigest(id, row.name.tombstone, row.digest);
+  unread_ = {id.main, id.sub + 1};
 }
 
 bool RowDigests::Continue(Sum& sum, StepBudget& budget) {

@@ -14,7 +14,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,19 +24,13 @@
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
+#include "server/mvcc/digest_job.h"
+#include "server/mvcc/read_budget.h"
 #include "server/mvcc/revision_id.h"
 #include "server/mvcc/step_budget.h"
 #include "server/storage/backend.h"
 
 namespace quorate::server::mvcc {
-
-// TextDigest: the CRC-32C and the length of a text.
-struct TextDigest {
-  std::uint32_t crc = 0;
-  std::uint64_t bytes = 0;
-
-  void Append(const TextDigest& next);
-};
 
 class RowDigests {
  public:
@@ -56,10 +52,11 @@ class RowDigests {
 
   // Reads the next rows from before the start. Returns true when all have a digest. REQUIRES: the
   // deletions of all removed rows are committed.
-  Result<bool> ReadStored(const storage::Reader& backend, StepBudget& budget);
+  using Source = std::function<std::shared_ptr<const storage::Reader>()>;
+  Result<bool> ReadStored(const Source& source, StepBudget& budget, ReadBudget& reads);
   // Takes a row from another scan, so that ReadStored need not read it. REQUIRES: that scan passes
   // every row in order, from the first; no row has been removed since it began.
-  void AddStored(std::string_view name, const DecodedRow& row, std::string_view value);
+  void AddStored(const DigestJob::Row& row);
 
   // These two need the digests of all rows. Continue returns true when the sum is complete.
   bool Continue(Sum& sum, StepBudget& budget);
@@ -79,6 +76,9 @@ class RowDigests {
   };
   using Blocks = std::map<RevisionId, Block>;  // no row of a block is older than its key
 
+  void AddDigest(RevisionId id, bool tombstone, const TextDigest& digest);
+  void StartReading(const Source& source, RevisionId from, const StepBudget& budget,
+                    const ReadBudget& reads);
   Blocks::iterator BlockOf(RevisionId id);  // end(): the row is older than all blocks
   bool SameSideOfStart(RevisionId a, RevisionId b) const;
   // Moves the rows of the next block into this one, if both are small. Returns true if it did.
@@ -86,7 +86,8 @@ class RowDigests {
   static void AddBlock(RevisionId base, Block& block, Sum& sum, StepBudget& budget);
 
   Revision stored_;
-  std::optional<std::string> unread_ = std::string();  // where ReadStored continues, until it ends
+  std::optional<RevisionId> unread_ = RevisionId();  // where ReadStored continues, until it ends
+  std::shared_ptr<DigestJob> reading_;
   Blocks blocks_;
 };
 

@@ -24,6 +24,8 @@ class StepBudget {
   bool spent() const { return rows_ == 0; }
   std::size_t rows() const { return rows_; }  // that are left
 
+  StepBudget WithoutTimeLimit() const { return {rows_, bytes_}; }
+
   void Charge(std::size_t rows, std::size_t bytes = 0) {
     rows_ -= std::min(rows_, rows);
     bytes_ -= std::min(bytes_, bytes);

@@ -49,12 +49,13 @@ void Store::Take(Restored restored) {
   digests_ = RowDigests(revision_);
   count_ = {restored.totals, restored.count, finished_compact_revision_};
   origin_.is_unconfirmed_copy = restored.is_unconfirmed_copy;
+  origin_.is_confirmation_owed = false;
   compaction_.reset();
   compaction_hashes_ = CompactionHashes();
   checkpoint_ = restored.checkpoint;
   walk_.reset();
-  changes_since_checkpoint_ = restored.rows;
-  bytes_since_checkpoint_ = restored.bytes;
+  since_checkpoint_.rows = restored.rows;
+  since_checkpoint_.bytes = restored.bytes;
 }
 
 void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {
@@ -64,26 +65,44 @@ void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {
   if (to != LeaseId{} && parts_.leases->Exists(to)) parts_.leases->Attach(to, key);
 }
 
-Result<RangeAnswer> Store::Range(const RangeQuery& query) {
+std::shared_ptr<storage::Reader> Store::NewView() const {
+  if (frozen_) return frozen_->view;
+  ++*views_;
+  return {parts_.backend->NewView().release(), [views = views_](storage::Reader* view) {
+            delete view;
+            --*views;
+          }};
+}
+
+std::shared_ptr<const storage::Reader> Store::SourceFor(const ReadBudget& budget) const {
+  if (budget.has_pool() || frozen_) return NewView();
+  return {std::shared_ptr<void>(), parts_.backend};
+}
+
+std::optional<RangeAnswer> Store::TryGet(const RangeQuery& query) {
   const bool plain_get = query.range_end.empty() && !query.keys_only && !query.count_only &&
                          !query.has_filters() && !query.rows_only && query.page_bytes == 0;
-  if (!plain_get) {
-    const std::unique_ptr<RangeTask> task = TRY(StartRange(query));
-    TRY(task->Step(ReadBudget::kUnlimited));
-    return task->Take();
-  }
-  // Most reads are of this kind, and need no task.
-  ++counts_.ranges;
-  const auto id = index_->Find(query.key, TRY(view().At(query.revision)).main);
+  const Result<RevisionId> at = view().At(query.revision);
+  if (!plain_get || !at.ok()) return std::nullopt;
   RangeAnswer answer;
   answer.revision = revision_;
-  if (!id) return answer;
-  const std::string_view record = TRY(View(*id, &scratch_));
-  answer.count = answer.rows = 1;
-  answer.body.reserve(fields::TextSize(record.size()) + fields::NumberSize(1));
-  fields::AppendText(answer.body, query.rows_field, record);
-  AppendMoreAndCount(answer, &answer.body);
+  if (const auto id = index_->Find(query.key, at->main)) {
+    const std::optional<std::string_view> record = FindInMemory(*id);
+    if (!record) return std::nullopt;
+    answer.count = answer.rows = 1;
+    answer.body.reserve(fields::TextSize(record->size()) + fields::NumberSize(1));
+    fields::AppendText(answer.body, query.rows_field, *record);
+    AppendMoreAndCount(answer, &answer.body);
+  }
+  ++counts_.ranges;
   return answer;
+}
+
+Result<RangeAnswer> Store::Range(const RangeQuery& query) {
+  if (std::optional<RangeAnswer> answer = TryGet(query)) return std::move(*answer);
+  const std::unique_ptr<RangeTask> task = TRY(StartRange(query));
+  TRY(task->Step(ReadBudget::kUnlimited));
+  return task->Take();
 }
 
 Result<std::unique_ptr<RangeTask>> Store::StartRange(const RangeQuery& query) {
@@ -100,12 +119,13 @@ Result<std::unique_ptr<RangeTask>> Store::StartRange(const RangeQuery& query,
 Result<std::optional<std::string>> Store::Get(std::string_view key, Revision at) {
   const auto id = index_->Find(key, TRY(view().At(at)).main);
   if (!id) return std::optional<std::string>();
-  return std::optional<std::string>(TRY(View(*id, &scratch_)));
+  return std::optional<std::string>(TRY(View(*id)));
 }
 
-Status Store::ReadRecord(RevisionId id, std::string* record) {
-  record->assign(TRY(View(id, &scratch_)));
-  return {};
+std::optional<KeyState> Store::StateOf(std::string_view key, Revision at) const {
+  const auto cursor = index_->Seek(key);
+  if (!cursor.Valid() || cursor.entry().key() != key) return std::nullopt;
+  return index_->StateAt(cursor.entry(), RevisionId::EndOf(at));
 }
 
 Result<Record> Store::DecodeStored(std::string_view bytes) const {
@@ -114,15 +134,29 @@ Result<Record> Store::DecodeStored(std::string_view bytes) const {
   return parts_.backend->Report(DamagedStore("a record cannot be decoded"));
 }
 
-Result<std::string_view> Store::View(RevisionId id, std::string* scratch) {
+Result<std::string_view> Store::View(RevisionId id) {
   if (const auto pending = FindPending(id)) return *pending;
   if (const auto cached = cache_.Find(id)) return *cached;
   const RowName name(id, false);
-  if (!TRY(parts_.backend->Get(Family::kRev, name.text(), scratch))) {
+  if (!TRY(parts_.backend->Get(Family::kRev, name.text(), &scratch_))) {
     return parts_.backend->Report(DamagedStore("row " + ToHex(name.text()) + " is missing"));
   }
-  cache_.Add(id, *scratch);
-  return std::string_view(*scratch);
+  cache_.Add(id, scratch_);
+  return std::string_view(scratch_);
+}
+
+std::optional<std::string_view> Store::FindInMemory(RevisionId id) {
+  if (const auto pending = FindPending(id)) return pending;
+  if (const auto cached = cache_.Find(id)) return cached;
+  const auto stored = FindInBackendMemory(id);
+  if (stored) cache_.Add(id, *stored);
+  return stored;
+}
+
+std::optional<std::string_view> Store::FindInBackendMemory(RevisionId id) {
+  const RowName name(id, false);
+  if (!parts_.backend->GetFromMemory(Family::kRev, name.text(), &scratch_)) return std::nullopt;
+  return scratch_;
 }
 
 std::optional<std::string_view> Store::FindPending(RevisionId id) const {
@@ -134,19 +168,20 @@ std::optional<std::string_view> Store::FindPending(RevisionId id) const {
 }
 
 std::unique_ptr<HistoryCursor> Store::History(Revision from, Revision to) const {
-  // Of a count, a scan of a part uses only the revision.
-  return std::make_unique<HistoryCursor>(
-      *parts_.backend,
-      HistoryCursor::Options{.begin = std::max(from, Revision{1}),
-                             .end = to,
-                             .compact_revision = compact_revision_,
-                             .count = HistoryCount{committed_revision_, compact_revision_, {}}});
+  return std::make_unique<HistoryCursor>(*parts_.backend, HistoryOptions(from, to));
 }
 
+HistoryCursor::Options Store::HistoryOptions(Revision from, Revision to) const {
+  // Of a count, a scan of a part uses only the revision.
+  return {.begin = std::max(from, Revision{1}),
+          .end = to,
+          .compact_revision = compact_revision_,
+          .count = HistoryCount{committed_revision_, compact_revision_, {}}};
+}
+
+// A reader thread may be committing the batch now.
 void Store::ConfirmCopy() {
-  if (!std::exchange(origin_.is_unconfirmed_copy, false)) return;
-  parts_.batch->Delete(Family::kIndex, storage::kUnconfirmedCopy);
-  count_.stored.reset();  // its renewal commits the batch, also in an idle cluster
+  if (std::exchange(origin_.is_unconfirmed_copy, false)) origin_.is_confirmation_owed = true;
 }
 
 void Store::Committed() {

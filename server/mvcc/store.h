@@ -10,13 +10,14 @@
 //   txn.DeleteRange("b", "c");
 //   const Revision revision = txn.End();
 //
-// A long range and a hash run in steps (RangeTask, HashTask), between which the loop does other
-// work. Until they end, the store delays a compaction that would remove what they read.
+// A long range and a hash run in steps (RangeTask, HashTask), and the reader pool reads their
+// rows. Until they end, the store delays a compaction that would remove what they read.
 //
 // Ownership: borrows the parts, which must outlive it.
 // Thread: the raft+apply loop.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -39,6 +40,7 @@
 #include "server/mvcc/lease_book.h"
 #include "server/mvcc/range.h"
 #include "server/mvcc/range_count.h"
+#include "server/mvcc/read_budget.h"
 #include "server/mvcc/read_view.h"
 #include "server/mvcc/record.h"
 #include "server/mvcc/record_cache.h"
@@ -57,6 +59,7 @@ class Store {
     storage::Batch* batch;  // the turn's; the applier commits it and then calls Committed()
     LeaseBook* leases;      // already knows every lease; Open attaches the keys
     std::size_t cache_bytes = RecordCache::kBytesDefault;
+    ReaderPool* reader_pool = nullptr;  // null: the loop reads the disk itself
   };
 
   // Reads the index. Errors: kDataLoss for a row of the history that is not one.
@@ -67,8 +70,10 @@ class Store {
   // Returns the former index, because freeing a large one takes a while; another thread can do it.
   // REQUIRES: idle(), nothing uncommitted; `restored` was read from what the backend holds now.
   std::unique_ptr<KeyIndex> Reload(Restored restored);
-  // Whether no ReadPin is alive.
-  bool idle() const { return readers_.empty(); }
+  // Whether no ReadPin and no view is alive.
+  bool idle() const { return readers_.empty() && open_views() == 0; }
+  int open_views() const { return *views_; }  // any thread
+  ReaderPool* reader_pool() const { return parts_.reader_pool; }
   std::size_t reader_count() const { return readers_.size(); }
   ~Store();
   Store(const Store&) = delete;
@@ -95,7 +100,16 @@ class Store {
 
   ReadView view() const { return {RevisionId::EndOf(revision_), compact_revision_}; }
   ReadPin Pin(Revision at) { return {readers_, at}; }
+  std::shared_ptr<ReadPin> SharedPin(Revision at) {
+    return std::make_shared<ReadPin>(readers_, at);
+  }
+  // The backend as of the last Committed(), for any thread.
+  std::shared_ptr<storage::Reader> NewView() const;
+  // What a job reads that is started at once with this budget.
+  std::shared_ptr<const storage::Reader> SourceFor(const ReadBudget& budget) const;
 
+  // Answers a plain read of one key if that needs no disk; otherwise nullopt.
+  std::optional<RangeAnswer> TryGet(const RangeQuery& query);
   // Reads the whole answer at once: for ranges known to be small.
   Result<RangeAnswer> Range(const RangeQuery& query);
   // The same in steps (range_task.h); a query that cannot be answered fails here.
@@ -105,12 +119,11 @@ class Store {
 
   // KeyValue bytes of the key's record at `at` (0: the present); nullopt when it does not exist.
   Result<std::optional<std::string>> Get(std::string_view key, Revision at);
-  // KeyValue bytes of one change that still exists.
-  Status ReadRecord(RevisionId id, std::string* record);
   // Errors: kDataLoss, which the backend records, when the bytes are not a KeyValue.
   Result<Record> DecodeStored(std::string_view bytes) const;
   // The index's facts on the key's latest record; nullopt when the key does not exist.
   std::optional<LatestRecord> Latest(std::string_view key) const { return index_->Latest(key); }
+  std::optional<KeyState> StateOf(std::string_view key, Revision at) const;
   // Calls visit(key, stamp) for each key of the range at `at`, in order, until it returns false.
   template <typename Visit>
   void ForEachKey(std::string_view key, std::string_view end, Revision at, Visit visit) const {
@@ -125,6 +138,8 @@ class Store {
 
   // Rows [from, to) of the history in order, but none after committed_revision().
   std::unique_ptr<HistoryCursor> History(Revision from, Revision to) const;
+  // The same for a cursor over a view that is taken now.
+  HistoryCursor::Options HistoryOptions(Revision from, Revision to) const;
   // The newest revision that the backend holds.
   Revision committed_revision() const { return committed_revision_; }
 
@@ -134,7 +149,7 @@ class Store {
   Revision finished_compact_revision() const { return finished_compact_revision_; }
   bool compaction_due() const;
   // Does nothing while a task reads rows that it would remove. Commit the batch after each step.
-  Status CompactStep(StepBudget budget);
+  Status CompactStep(StepBudget budget, const Readers& readers = {});
   const CompactionHashes& compaction_hashes() const { return compaction_hashes_; }
 
   // With a checkpoint of the index, a restart reads only the history after it. Due: a restart would
@@ -147,7 +162,7 @@ class Store {
   bool CheckpointStep(std::size_t keys_max);
 
   // Puts the count of the history into the batch, unless the stored one is valid and at most
-  // lag_max revisions old. Returns whether it did.
+  // lag_max revisions old. Returns whether the batch has changed.
   bool RenewCount(std::int64_t lag_max);
 
   // HashKV at `at` (0: the present) of the rows as they are now; see compaction_hashes.h.
@@ -155,7 +170,7 @@ class Store {
 
   // Whether the content came as another member's snapshot, and has not matched all members since.
   bool is_unconfirmed_copy() const { return origin_.is_unconfirmed_copy; }
-  void ConfirmCopy();  // durable with the next commit and flush
+  void ConfirmCopy();  // the next RenewCount puts that into the batch
   std::uint64_t reloads() const { return origin_.reloads; }
 
   // Must be called when the backend has committed the batch.
@@ -165,6 +180,7 @@ class Store {
  private:
   friend class WriteTxn;
   friend class CompareTask;
+  friend class RangeScan;
   friend class RangeTask;
   friend class RecordReader;
   friend class HashTask;
@@ -184,16 +200,27 @@ class Store {
     std::optional<HistoryCount> stored;
     Revision finished_compaction;  // when it was stored
   };
+  struct Growth {
+    std::size_t rows = 0;
+    std::uint64_t bytes = 0;
+  };
   struct Origin {
     bool is_unconfirmed_copy = false;
+    bool is_confirmation_owed = false;
     std::uint64_t reloads = 0;
+  };
+  struct Frozen {  // the state before a transaction that takes several turns
+    std::shared_ptr<storage::Reader> view;
+    HistoryCount count;
   };
 
   explicit Store(const Parts& parts) : parts_(parts), cache_(parts.cache_bytes) {}
   void Take(Restored restored);
-  // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change
-  // or read.
-  Result<std::string_view> View(RevisionId id, std::string* scratch);
+  // These return the KeyValue bytes of a change, valid until the next change or read. Only the
+  // first may wait for the disk.
+  Result<std::string_view> View(RevisionId id);
+  std::optional<std::string_view> FindInMemory(RevisionId id);
+  std::optional<std::string_view> FindInBackendMemory(RevisionId id);
   std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove
@@ -217,45 +244,14 @@ class Store {
   CompactionHashes compaction_hashes_;
   std::optional<CheckpointHead> checkpoint_;  // the newest complete one
   std::optional<CheckpointWalk> walk_;        // the next one, under way
-  std::size_t changes_since_checkpoint_ = 0;  // rows written since it began
-  std::uint64_t bytes_since_checkpoint_ = 0;  // in those rows
+  Growth since_checkpoint_;                   // since it began
   std::multiset<Revision> readers_;           // the revisions that living tasks read
   std::vector<Written> writing_;              // by the present WriteTxn
   bool in_txn_ = false;
+  std::optional<Frozen> frozen_;
+  const std::shared_ptr<std::atomic<int>> views_ = std::make_shared<std::atomic<int>>(0);
   std::string scratch_;
   StoreCounts counts_;
-};
-
-// WriteTxn: the changes of one transaction. At most one is alive.
-class WriteTxn {
- public:
-  explicit WriteTxn(Store& store);
-  ~WriteTxn();  // REQUIRES: End() was called
-  WriteTxn(const WriteTxn&) = delete;
-  WriteTxn& operator=(const WriteTxn&) = delete;
-
-  // The key is attached to the lease if that exists; the record names it in any case.
-  void Put(std::string_view key, std::string_view value, LeaseId lease);
-  // Deletes every live key of the range; returns how many.
-  std::int64_t DeleteRange(std::string_view key, std::string_view range_end);
-  // These see the changes made so far, and no later ones. The task may outlive the transaction.
-  Result<std::unique_ptr<RangeTask>> StartRange(const RangeQuery& query);
-  Result<std::optional<std::string>> Get(std::string_view key);
-
-  // The revision for a response made now: the transaction's own once it has changed something.
-  Revision revision() const;
-  bool changed() const { return !store_.writing_.empty(); }
-  // Makes the changes visible and calls the listener. Returns revision().
-  Revision End();
-
- private:
-  RevisionId NextId() const;
-  void Delete(std::string_view key);
-  void Tell();
-
-  Store& store_;
-  const Revision main_;
-  bool ended_ = false;
 };
 
 }  // namespace quorate::server::mvcc

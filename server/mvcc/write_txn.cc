@@ -1,3 +1,5 @@
+#include "server/mvcc/write_txn.h"
+
 #include "foundation/base/check.h"
 #include "server/mvcc/range_task.h"
 #include "server/mvcc/store.h"
@@ -6,26 +8,30 @@ namespace quorate::server::mvcc {
 
 using storage::Family;
 
-WriteTxn::WriteTxn(Store& store) : store_(store), main_(store.revision_ + 1) {
+WriteTxn::WriteTxn(Store& store, Size size) : store_(store), main_(store.revision_ + 1) {
   CHECK(!store_.in_txn_);
   CHECK(store_.committed_revision_ <= store_.revision_);
   CHECK(store_.compact_revision_ <= store_.revision_);
+  if (size == Size::kLarge) {
+    CHECK(store_.parts_.batch->empty() && store_.committed_revision_ == store_.revision_);
+    store_.frozen_ = {store_.NewView(), store_.CountNow()};
+  }
   store_.in_txn_ = true;
   store_.writing_.clear();
   store_.counts_.operations = 0;
 }
 
 WriteTxn::~WriteTxn() {
-  CHECK(ended_);
+  CHECK(ended_ || store_.frozen_);
 }
 
 Revision WriteTxn::revision() const {
   return changed() ? main_ : store_.revision_;
 }
 
-RevisionId WriteTxn::NextId() const {
+RevisionId WriteTxn::NextId() {
   CHECK(!ended_ && store_.in_txn_);
-  return {main_, static_cast<std::int64_t>(store_.writing_.size())};
+  return {main_, changes_++};
 }
 
 void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) {
@@ -41,25 +47,52 @@ void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) 
   char* place = batch.PutInPlace(Family::kRev, RowName(id, false).text(), bytes);
   EncodeTo(record, place);
   store_.cache_.NoteReplaced(written.previous);
-  store_.cache_.Add(id, {place, bytes});
+  store_.cache_.Add(id, std::string_view(place, bytes));
   CHECK(store_.pending_.empty() || store_.pending_.back().id < id);
   store_.pending_.push_back({id, op});
-  store_.writing_.push_back({id, false, op, written.previous});
-  store_.NoteWritten(store_.writing_.back(), {place, bytes});
+  Note({id, false, op, written.previous}, key, {place, bytes});
   store_.MoveLease(key, written.previous_lease, lease);
 }
 
+void WriteTxn::Note(const Store::Written& change, std::string_view key, std::string_view record) {
+  store_.NoteWritten(change, record);
+  if (!store_.frozen_) {
+    store_.writing_.push_back(change);
+  } else if (store_.listener_ != nullptr) {
+    store_.listener_->OnLargeChange(main_, key, change.deleted);
+  }
+}
+
 std::int64_t WriteTxn::DeleteRange(std::string_view key, std::string_view range_end) {
-  ++store_.counts_.operations;
-  ++store_.counts_.deletes;
+  const std::int64_t before = changes_;
+  StepBudget unlimited(SIZE_MAX);
+  DeleteSome(key, range_end, unlimited);
+  return changes_ - before;
+}
+
+std::optional<std::string> WriteTxn::DeleteSome(std::string_view key, std::string_view range_end,
+                                                StepBudget& budget) {
+  if (!deleting_) {
+    ++store_.counts_.operations;
+    ++store_.counts_.deletes;
+  }
+  const KeyRange range = KeyRange::FromEtcd(key, range_end);
+  std::optional<std::string> next;
   // Views of entries, which stay in place until they are compacted.
-  std::vector<std::string_view> doomed;
-  store_.index_->Scan(key, range_end, revision(), [&](std::string_view found, RevisionId) {
-    doomed.push_back(found);
-    return true;
-  });
-  for (const std::string_view one : doomed) Delete(one);
-  return static_cast<std::int64_t>(doomed.size());
+  std::vector<std::string_view> live;
+  for (auto cursor = store_.index_->Seek(key); cursor.Valid(); cursor.Next()) {
+    const KeyEntry& entry = cursor.entry();
+    if (!range.Contains(entry.key())) break;
+    if (budget.spent()) {
+      next.emplace(entry.key());
+      break;
+    }
+    budget.Charge(1, entry.key().size());
+    if (!entry.latest.tombstone()) live.push_back(entry.key());
+  }
+  for (const std::string_view one : live) Delete(one);
+  deleting_ = next.has_value();
+  return next;
 }
 
 void WriteTxn::Delete(std::string_view key) {
@@ -71,15 +104,14 @@ void WriteTxn::Delete(std::string_view key) {
   char* place = batch.PutInPlace(Family::kRev, RowName(id, true).text(), EncodedSize(record));
   EncodeTo(record, place);
   store_.cache_.NoteReplaced(written.previous);
-  store_.writing_.push_back({id, true, op, written.previous});
-  store_.NoteWritten(store_.writing_.back(), batch.value(batch.ops()[op]));
+  Note({id, true, op, written.previous}, key, batch.value(batch.ops()[op]));
   store_.MoveLease(key, written.previous_lease, {});
 }
 
 Result<std::unique_ptr<RangeTask>> WriteTxn::StartRange(const RangeQuery& query) {
   ++store_.counts_.operations;
   ReadView view = store_.view();
-  if (changed()) view.last = store_.writing_.back().id;
+  if (changed()) view.last = {main_, changes_ - 1};
   return store_.StartRange(query, view);
 }
 
@@ -88,7 +120,7 @@ Result<std::optional<std::string>> WriteTxn::Get(std::string_view key) {
   ++store_.counts_.ranges;
   const auto id = store_.index_->Find(key, revision());
   if (!id) return std::optional<std::string>();
-  return std::optional<std::string>(TRY(store_.View(*id, &store_.scratch_)));
+  return std::optional<std::string>(TRY(store_.View(*id)));
 }
 
 Revision WriteTxn::End() {
@@ -96,6 +128,7 @@ Revision WriteTxn::End() {
   CHECK(main_ == store_.revision_ + 1);
   ended_ = true;
   if (store_.counts_.operations > 1) ++store_.counts_.txns;
+  store_.frozen_.reset();
   store_.in_txn_ = false;
   if (changed()) {
     store_.revision_ = main_;

@@ -216,9 +216,11 @@ bool Driver::Turn(std::chrono::nanoseconds patience) {
 }
 
 bool Driver::Busy() const {
-  const bool applies = !applying_.done() && !writes_.awaits_commit();
-  return core_.HasEffects() || applies || work_due_ || gate_.HasRunnable(core_.applied()) ||
-         gate_.NeedsRound(clock_.Now()) || clock_.Now() >= next_due();
+  const bool applies =
+      !applying_.done() && !writes_.awaits_commit() && !state_machine_.PrepareWaits();
+  const bool reads = gate_.HasRunnable(core_.applied()) && !state_machine_.InEntry();
+  return core_.HasEffects() || applies || work_due_ || reads || gate_.NeedsRound(clock_.Now()) ||
+         clock_.Now() >= next_due();
 }
 
 Driver::Instant Driver::next_due() const {
@@ -420,7 +422,9 @@ void Driver::MaybeCampaignEarly() {
 
 void Driver::FinishTurn() {
   const Instant until = clock_.Now() + options_.apply_time_max;
-  if (!snapshots_.installing()) gate_.Run(core_.applied(), [&] { return clock_.Now() >= until; });
+  if (!snapshots_.installing() && !state_machine_.InEntry()) {
+    gate_.Run(core_.applied(), [&] { return clock_.Now() >= until; });
+  }
   AnswerMissing();
   RunReads();
   if (peers_changed_) {

@@ -60,10 +60,15 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
-  // Does a bounded part of the reading that the next kNormal entry needs, such as the compares of a
+  // Does a bounded part of the work that the next kNormal entry needs, such as the compares of a
   // transaction. Returns true when Apply may follow; otherwise the driver asks again in its next
   // turn. Applying an entry that is not prepared has the same result, but may take long.
   virtual bool Prepare(const raft::Entry& /*entry*/) { return true; }
+  // True if the last Prepare waits for another thread, which will cause a turn.
+  virtual bool PrepareWaits() const { return false; }
+  // True while Prepare has done a part of an entry. Linearizable reads wait, because leases already
+  // show that part.
+  virtual bool InEntry() const { return false; }
   // Each entry comes once and in order. Apply gets the kNormal entries.
   virtual Outcome Apply(const raft::Entry& entry) = 0;
   virtual ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) = 0;

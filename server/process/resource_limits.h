@@ -1,9 +1,10 @@
-// ResourceLimits: how much memory and how many open files the process may use.
+// ResourceLimits: how much memory, and how many CPUs and open files the process may use.
 //
 // Thread: any.
 // Source: Linux, Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/memory.rst.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -14,6 +15,11 @@ namespace quorate::server::process {
 // container's. Limits of parent cgroups do not count, because other processes share them.
 // `root`: the directory that contains proc and sys.
 std::optional<std::uint64_t> ReadMemoryLimit(const std::string& root = "");
+
+// The CPU limit of that cgroup, rounded up.
+std::optional<std::size_t> ReadCpuLimit(const std::string& root = "");
+// The CPUs on which the process may run, but at most that limit.
+std::size_t CountUsableCpus();
 
 // Raises the soft limit of open files to the hard limit, as Go's runtime does for etcd.
 void RaiseOpenFileLimit();

@@ -19,7 +19,7 @@ constexpr std::size_t kCheckpointedLeasesPerTick = 1000;
 constexpr auto kRevokeRetry = std::chrono::seconds(3);
 // How often an installation checks whether views and long reads of the old store have ended.
 constexpr auto kIdlePoll = std::chrono::milliseconds(20);
-// History rows that one turn reads for watchers that catch up.
+// History rows that one round reads for watchers that catch up.
 constexpr std::size_t kCatchUpRows = 1000;
 // A batch of --compaction-batch-limit rows and its pause are divided into this many steps, so that
 // a request waits for a part of a batch only.
@@ -81,7 +81,8 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
   store_ = mvcc::Store::Open({.backend = backend_.get(),
                               .batch = &batch_,
                               .leases = &lessor_,
-                              .cache_bytes = options_.record_cache_bytes},
+                              .cache_bytes = options_.record_cache_bytes,
+                              .reader_pool = options_.reader_pool},
                              std::move(restored));
   hub_ = std::make_unique<watch::Hub>(*store_, options_.watch_round);
   store_->SetListener(hub_.get());
@@ -92,7 +93,8 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
                                 .lessor = &lessor_,
                                 .cluster = &cluster_,
                                 .tokens = &tokens,
-                                .waiters = &waiters_},
+                                .waiters = &waiters_,
+                                .wake = options_.wake},
                                {.cluster = options_.cluster,
                                 .member = options_.self,
                                 .quota_bytes = options_.quota_bytes,
@@ -103,7 +105,7 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
 node::Outcome Machine::Apply(const raft::Entry& entry) {
   const bool is_measured = options_.observer != nullptr && !entry.data.empty() &&
                            entry.index > applier_->position().index;
-  const io::Clock::Instant began = is_measured ? clock_.Now() : io::Clock::Instant();
+  const io::Clock::Instant began = is_measured && !InEntry() ? clock_.Now() : large_deletion_began_;
   node::Outcome outcome = applier_->ApplyEntry(entry, mvcc::ReadBudget::kFirstSlice);
   if (is_measured) {
     options_.observer->Applied(entry.data.view(), !outcome.refused, clock_.Now() - began);
@@ -131,6 +133,8 @@ Status Machine::Commit() {
 }
 
 Status Machine::StartFlush() {
+  flush_owed_ = InEntry();
+  if (flush_owed_) return {};
   QUORATE_CRASH_SITE("app.before_flush");
   Status started = backend_->Flush(storage::Backend::Wait::kNo);
   flush_owed_ = !started.ok() && started.error().code == Code::kUnavailable;
@@ -144,27 +148,21 @@ LogIndex Machine::FlushedIndex() const {
 // The receiver of files takes the configuration from them. After etcd has sent a database that is
 // newer than its message, the store has the message's configuration until the log has caught up.
 Result<std::shared_ptr<node::SnapshotSource>> Machine::OpenSnapshot() {
-  const bool caught_up = backend_->position().index > ahead_until_;
+  const bool caught_up = applier_->position().index > ahead_until_;
   return services_.MakeSnapshot({.view = NewView(),
                                  .backend = caught_up ? backend_.get() : nullptr,
                                  .installing = &installing_});
 }
 
-std::shared_ptr<storage::Reader> Machine::NewView() {
-  ++*views_;
-  return {backend_->NewView().release(), [views = views_](storage::Reader* view) {
-            delete view;
-            --*views;
-          }};
-}
-
 void Machine::Install(const raft::Snapshot& snapshot, std::function<void(Status)> done) {
   log::Info("applying snapshot", {{"index", snapshot.metadata.index}});
+  if (Status ended = applier_->EndLargeDeletion(); !ended.ok()) return done(std::move(ended));
   services_.ReadSnapshot(
       snapshot.metadata, *backend_,
       [this, metadata = snapshot.metadata, done = std::move(done)](Result<Incoming> incoming) {
         if (!incoming.ok()) return done(incoming.error());
         applier_->AbandonReads();
+        hub_->AbandonReads();
         installing_ = true;
         InstallWhenIdle(metadata, std::make_shared<Incoming>(std::move(*incoming)), done);
       });
@@ -175,7 +173,7 @@ void Machine::Install(const raft::Snapshot& snapshot, std::function<void(Status)
 void Machine::InstallWhenIdle(const raft::SnapshotMetadata& snapshot,
                               std::shared_ptr<Incoming> incoming,
                               std::function<void(Status)> done) {
-  if (*views_ > 0 || !store_->idle() || QUORATE_SITE("app.install_later")) {
+  if (!store_->idle() || QUORATE_SITE("app.install_later")) {
     services_.After(kIdlePoll,
                     [this, snapshot, incoming = std::move(incoming), done = std::move(done)] {
                       InstallWhenIdle(snapshot, incoming, done);
@@ -210,6 +208,7 @@ Status Machine::Swap(const raft::SnapshotMetadata& snapshot, Incoming& incoming)
 
 Status Machine::Close() {
   TRY(backend_->health());
+  TRY(applier_->EndLargeDeletion());
   // If applying failed, the store has changes that will never be committed, so no checkpoint is
   // taken.
   const bool wanted = store_->checkpointing() || store_->checkpoint_worthwhile();
@@ -260,16 +259,20 @@ void Machine::ExpireLeases() {
 
 Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
   TRY(backend_->health());
+  TRY(applier_->ContinueResponses(finished));
+  if (InEntry()) return applier_->responses_due();
+  mvcc::ReadBudget catch_up(mvcc::ReadBudget::kSlice, watch_readers_);
   if (hub_->catch_up_due()) {
-    TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows));
+    TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows, catch_up));
   }
   TRY(Compact(finished));
   TRY(RenewCount(kCountLagMax));
-  TRY(applier_->ContinueResponses(finished));
   if (flush_owed_) TRY(StartFlush());
   GiveSpaceBack(clock_.Now());
   TRY(Checkpoint(clock_.Now()));
-  return hub_->catch_up_due() || applier_->responses_due() || store_->checkpointing();
+  if (applier_->BeginLargeDeletion()) large_deletion_began_ = clock_.Now();
+  return (hub_->catch_up_due() && !catch_up.waits()) || applier_->responses_due() ||
+         store_->checkpointing();
 }
 
 // Does one step of a compaction, if one is due. A write needs several turns, so the pause counts

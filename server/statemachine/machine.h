@@ -45,6 +45,8 @@ struct MachineOptions {
   std::chrono::nanoseconds compaction_pause{};  // after each batch of rows
   std::chrono::nanoseconds lease_checkpoint_interval{};  // 0: no checkpoints
   Observer* observer = nullptr;                          // borrowed; may be null
+  mvcc::ReaderPool* reader_pool = nullptr;               // likewise
+  std::function<void()> wake = nullptr;                  // causes a turn, from a reader thread
 };
 
 // Incoming: a received snapshot, read into a store that will replace the present one.
@@ -97,6 +99,8 @@ class Machine final : public node::StateMachine {
 
   // node::StateMachine
   bool Prepare(const raft::Entry& entry) override { return applier_->Prepare(entry); }
+  bool PrepareWaits() const override { return applier_->waits(); }
+  bool InEntry() const override { return applier_->in_large_deletion(); }
   node::Outcome Apply(const raft::Entry& entry) override;
   node::ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) override;
   void SetConfState(const raft::ConfState& state) override;
@@ -121,8 +125,8 @@ class Machine final : public node::StateMachine {
   storage::Sizes sizes() const;  // any thread
   // A consistent state for a background thread. While a view is held, no received snapshot is
   // installed.
-  std::shared_ptr<storage::Reader> NewView();
-  int open_views() const { return *views_; }  // any thread
+  std::shared_ptr<storage::Reader> NewView() { return store_->NewView(); }
+  int open_views() const { return store_->open_views(); }  // any thread
   // True while a received snapshot has been read and waits for the views to end. Any thread.
   const std::atomic<bool>& installing() const { return installing_; }
   mvcc::Store& store() { return *store_; }
@@ -161,7 +165,9 @@ class Machine final : public node::StateMachine {
   std::unique_ptr<mvcc::Store> store_;
   std::unique_ptr<watch::Hub> hub_;
   std::unique_ptr<apply::Applier> applier_;
-  std::shared_ptr<std::atomic<int>> views_ = std::make_shared<std::atomic<int>>(0);  // held now
+  const mvcc::Readers watch_readers_{options_.reader_pool, mvcc::ReaderPool::kWatchFlow,
+                                     options_.wake};
+  io::Clock::Instant large_deletion_began_{};
   std::atomic<bool> installing_{false};
   io::Clock::Instant next_expiry_check_{};
   io::Clock::Instant next_compaction_step_{};

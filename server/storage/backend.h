@@ -12,7 +12,7 @@
 // Thread: Commit, Get, Scan, Flush, Checkpoint, Reclaim and Adopt belong to one thread
 // (raft+apply). A view, its cursors, and FlushedIndex(), disk_bytes(), health() and NewIncoming()
 // may be used from any thread. The store that NewIncoming returned belongs to its caller until it
-// is adopted.
+// is adopted. Another thread may run a Commit if the owning one only looks up rows meanwhile.
 #pragma once
 
 #include <cstdint>
@@ -55,6 +55,12 @@ class Reader {
   virtual ~Reader() = default;
   // True and *value, or false when there is no such row.
   virtual Result<bool> Get(Family family, std::string_view key, std::string* value) const = 0;
+  // Like Get, but never waits for the disk, so false proves nothing. Only for rows that are not
+  // empty and never change.
+  virtual bool GetFromMemory(Family /*family*/, std::string_view /*key*/,
+                             std::string* /*value*/) const {
+    return false;
+  }
   // Calls `visit` with the value of each row, in the order of `keys`, at less cost than one Get for
   // each. The value is valid during that call. Errors: kDataLoss when a row is missing; the first
   // error of `visit`.

@@ -179,6 +179,13 @@ class RocksBackend final : public Backend {
     TRY(held_->Release());
     return engine_->Get(family, key, nullptr, value);
   }
+  // RocksDB reports a row whose file is not open as found, with an empty value.
+  bool GetFromMemory(Family family, std::string_view key, std::string* value) const override {
+    rocksdb::ReadOptions options;
+    options.read_tier = rocksdb::kBlockCacheTier;
+    value->clear();
+    return engine_->db().Get(options, engine_->handle(family), key, value).ok() && !value->empty();
+  }
   Status ReadMany(Family family, std::span<const std::string_view> keys,
                   const VisitValue& visit) const override {
     TRY(held_->Release());

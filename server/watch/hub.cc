@@ -8,6 +8,7 @@
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/site.h"
 #include "server/mvcc/record.h"
+#include "server/watch/round.h"
 
 namespace quorate::server::watch {
 namespace {
@@ -69,9 +70,11 @@ void Hub::Create(StreamId stream_id, const CreateRequest& request) {
   response.watch_id = watcher->id;
   CHECK(stream.sink->Offer(response));
   ++watchers_;
-  if (watcher->next >= now) {
+  // It may have missed the first keys of a large deletion.
+  if (watcher->next >= (in_large_revision_ ? now + 1 : now)) {
     synced_.Add(watcher.get());
   } else {
+    if (watcher->next == now) watcher->pin = store_.SharedPin(store_.revision());
     BeginLagging(*watcher, false);
   }
   stream.watchers.emplace(watcher->id, std::move(watcher));
@@ -155,28 +158,12 @@ void Hub::Resume(StreamId stream_id) {
 
 void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
   revision_ = revision;
+  in_large_revision_ = false;
   if (synced_.empty()) return;
   touched_.clear();
   bool unreadable = false;  // some previous value
-  for (const mvcc::Change& change : changes) {
-    matched_.clear();
-    synced_.Match(change.key, matched_);
-    EventBytes plain;
-    EventBytes with_previous;
-    for (Watcher* watcher : matched_) {
-      if (watcher->next > revision || !watcher->Wants(change.deleted)) continue;
-      EventBytes& event = watcher->prev_kv ? with_previous : plain;
-      if (event == nullptr) {
-        Result<std::string> previous = std::string();
-        const bool creates = change.previous.main == Revision{};
-        if (watcher->prev_kv && !creates) previous = PreviousOf(change.key, revision);
-        unreadable = unreadable || !previous.ok();
-        if (previous.ok()) event = EncodeEvent(change.deleted, change.record, *previous);
-      }
-      if (watcher->events.empty()) touched_.push_back(watcher);
-      watcher->events.push_back(event);
-    }
-  }
+  for (const mvcc::Change& change : changes) CollectEvents(change, unreadable);
+  if (unreadable || followed_bytes_ > limits_.read_bytes) StopFollowing();
   for (Watcher* watcher : touched_) {
     // The watcher lags although its stream has room; catching up repeats the failed read.
     const bool forced = (unreadable && watcher->prev_kv) || QUORATE_SITE("watch.falls_behind");
@@ -185,6 +172,46 @@ void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
     watcher->events.clear();
     watcher->next = revision;
     FallBehind(*watcher, !forced);
+  }
+}
+
+void Hub::CollectEvents(const mvcc::Change& change, bool& unreadable) {
+  const Revision revision = change.id.main;
+  matched_.clear();
+  synced_.Match(change.key, matched_);
+  EventBytes plain;
+  EventBytes with_previous;
+  std::size_t followed_bytes = 0;
+  for (Watcher* watcher : matched_) {
+    if (watcher->next > revision || !watcher->Wants(change.deleted)) continue;
+    EventBytes& event = watcher->prev_kv ? with_previous : plain;
+    if (event == nullptr) {
+      Result<std::string> previous = std::string();
+      const bool creates = change.previous.main == Revision{};
+      if (watcher->prev_kv && !creates) previous = PreviousOf(change.key, revision);
+      unreadable = unreadable || !previous.ok();
+      if (previous.ok()) event = EncodeEvent(change.deleted, change.record, *previous);
+    }
+    if (!watcher->lagging) {
+      if (watcher->events.empty()) touched_.push_back(watcher);
+    } else if (event != nullptr) {
+      followed_bytes = std::max(followed_bytes, event->size()) + sizeof(event);
+    }
+    watcher->events.push_back(event);
+  }
+  followed_bytes_ += followed_bytes;
+}
+
+void Hub::OnLargeChange(Revision revision, std::string_view key, bool deleted) {
+  in_large_revision_ = true;
+  StopFollowing();
+  matched_.clear();
+  synced_.Match(key, matched_);
+  for (Watcher* watcher : matched_) {
+    if (watcher->next > revision || !watcher->Wants(deleted)) continue;
+    watcher->next = revision;
+    watcher->pin = store_.SharedPin(revision - 1);
+    FallBehind(*watcher, false);
   }
 }
 
@@ -227,6 +254,7 @@ void Hub::BeginLagging(Watcher& watcher, bool held) {
 void Hub::StopLagging(Watcher& watcher) {
   reading_.erase(PlaceOf(watcher));
   watcher.lagging = false;
+  watcher.pin = nullptr;
   --lagging_;
   synced_.Add(&watcher);
 }
@@ -237,6 +265,7 @@ void Hub::BeginReading(Watcher& watcher) {
 }
 
 void Hub::Hold(Watcher& watcher) {
+  watcher.pin = nullptr;
   reading_.erase(PlaceOf(watcher));
   FindStream(watcher.stream)->held.emplace(watcher.id, &watcher);
 }
@@ -246,6 +275,10 @@ void Hub::Forget(Watcher& watcher) {
   if (!watcher.lagging) {
     synced_.Remove(&watcher);
     return;
+  }
+  if (watcher.in_round) {
+    if (following_) synced_.Remove(&watcher);
+    *std::ranges::find(round_watchers_, &watcher) = nullptr;
   }
   reading_.erase(PlaceOf(watcher));
   FindStream(watcher.stream)->held.erase(watcher.id);

@@ -11,6 +11,13 @@
 // however many others start further back, and one scan serves all watchers that it passes. If a
 // round cannot take all of them, those that have lagged for longest go first.
 //
+// The reader pool does a round's reading (round.h), and writes go on meanwhile. The watchers of a
+// round that may reach the newest revision therefore also collect the new events, and get them
+// after those of the round. Otherwise they would never be synced under constant writes.
+//
+// The watchers of a large deletion get its events from a round too. As it is not their fault that
+// they lag, a compaction waits for them, until they are synced or held.
+//
 // An event is encoded once, however many watchers get it.
 //
 // All responses of a stream go through its Sink in one order: the response "created" comes before
@@ -40,6 +47,7 @@
 #include "server/mvcc/store.h"
 #include "server/watch/event.h"
 #include "server/watch/matcher.h"
+#include "server/watch/round_limits.h"
 
 namespace quorate::server::watch {
 
@@ -85,23 +93,14 @@ struct CreateRequest {
   bool fragment = false;
 };
 
-// Limits for one round of catching up, beside the number of rows. Each is at least 1. When
-// read_bytes or sent_bytes is reached, the round still completes the revision that it is reading.
-struct RoundLimits {
-  std::size_t watchers_max = 512;
-  std::size_t read_bytes = std::size_t{4} << 20;   // of history and events
-  std::size_t sent_bytes = std::size_t{16} << 20;  // to all streams together
-  // Applies even within one revision: some watchers then leave the round, all but one if need be,
-  // and read the revision in a later one.
-  std::size_t sent_bytes_max = std::size_t{64} << 20;
-};
-
 // Valid until the hub changes.
 struct Lagging {
   const Watcher* watcher;
   const Sink* sink;
   bool is_held;
 };
+
+class Round;
 
 class Hub final : public mvcc::ChangeListener {
  public:
@@ -130,17 +129,25 @@ class Hub final : public mvcc::ChangeListener {
   void Resume(StreamId stream);
 
   void OnChanges(Revision revision, std::span<const mvcc::Change> changes) override;
+  void OnLargeChange(Revision revision, std::string_view key, bool deleted) override;
 
+  // Must be called before the store is replaced: drops everything that pins it.
+  void AbandonReads();
   // The store was reloaded from a snapshot: every watcher catches up from its next revision.
   void Reloaded();
 
   // Whether CatchUp has something to do now.
-  bool catch_up_due() const { return !reading_.empty(); }
-  // Does one round: reads up to rows_max rows of history for lagging watchers. It reads more when a
-  // single revision is longer, or when so many revisions were written since the last round that the
-  // watchers would never become synced. Call between applies. REQUIRES: rows_max > 0; the store has
-  // no uncommitted change.
-  Status CatchUp(std::size_t rows_max);
+  bool catch_up_due() const { return !reading_.empty() || round_ != nullptr; }
+  // Takes a step of a round, which reads up to rows_max rows of history for lagging watchers. It
+  // reads more when a single revision is longer, or when so many revisions were written since the
+  // last round that the watchers would never become synced. Call between applies. REQUIRES:
+  // rows_max > 0; the store has no uncommitted change.
+  Status CatchUp(std::size_t rows_max, mvcc::ReadBudget& budget);
+  // Does a whole round at once.
+  Status CatchUp(std::size_t rows_max) {
+    mvcc::ReadBudget budget(mvcc::ReadBudget::kUnlimited);
+    return CatchUp(rows_max, budget);
+  }
 
   std::size_t stream_count() const { return streams_.size(); }
   std::size_t watcher_count() const { return watchers_; }
@@ -165,7 +172,6 @@ class Hub final : public mvcc::ChangeListener {
       return watchers.contains(watch_id) || compacted.contains(watch_id);
     }
   };
-  struct Round;
   // The order in which rounds read for lagging watchers: the next revision of each, then how long
   // it has lagged.
   using Place = std::pair<Revision, std::uint64_t>;
@@ -187,13 +193,13 @@ class Hub final : public mvcc::ChangeListener {
   static Place PlaceOf(const Watcher& watcher) { return {watcher.next, watcher.lagging_since}; }
   void TakeOutFinished();
   Revision NextRoundFrom();
-  void ChooseWatchers(Round& round, Revision end) const;
-  void CancelAtGap(const Round& round);
-  Status ScanHistory(Round& round, std::size_t rows_max);
-  bool Enough(const Round& round) const;
-  Status MatchRow(Round& round, const mvcc::DecodedRow& row, std::string_view bytes);
-  void Shed(Round& round) const;
-  void FinishRound(Round& round);
+  void BeginRound(std::size_t rows_max, const mvcc::ReadBudget& budget);
+  void ChooseWatchers(Revision from, Revision end);
+  void CollectEvents(const mvcc::Change& change, bool& unreadable);
+  void StopFollowing();
+  void FinishRound();
+  void Advance(Watcher& watcher, Revision upto);
+  void CancelAtGap(Revision upto, Revision gap_end);
 
   mvcc::Store& store_;
   const RoundLimits limits_;
@@ -212,6 +218,11 @@ class Hub final : public mvcc::ChangeListener {
   std::uint64_t events_sent_ = 0;
   // The store's revision at the last round, or when the first watcher fell behind.
   Revision round_revision_;
+  std::unique_ptr<Round> round_;
+  std::vector<Watcher*> round_watchers_;  // null: cancelled since the round began
+  bool following_ = false;                // those are in synced_ too, and collect new events
+  std::size_t followed_bytes_ = 0;
+  bool in_large_revision_ = false;
 };
 
 }  // namespace quorate::server::watch

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "foundation/base/ids.h"
+#include "server/mvcc/read_view.h"
 #include "server/watch/event.h"
 
 namespace quorate::server::watch {
@@ -35,9 +36,11 @@ struct Watcher {
   bool prev_kv = false;
   bool fragment = false;
   bool progress_notify = false;
-  bool heard = false;               // got an event since the last progress notice
-  bool lagging = false;             // gets its events from the history, not as they are applied
-  std::uint64_t lagging_since = 0;  // a number that rises: smaller means lagging for longer
+  bool heard = false;    // got an event since the last progress notice
+  bool lagging = false;  // gets its events from the history, not as they are applied
+  bool in_round = false;
+  std::shared_ptr<mvcc::ReadPin> pin;  // keeps the history from `next` on, after a large deletion
+  std::uint64_t lagging_since = 0;     // a number that rises: smaller means lagging for longer
   std::size_t slot = 0;  // its position among the matcher's watchers of the same key or range
   std::vector<EventBytes> events;  // found but not sent yet, while a revision or a round is matched
 

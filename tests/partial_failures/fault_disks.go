@@ -44,6 +44,28 @@ func hangReads(r *run, member *cluster.Member) error {
 	return nil
 }
 
+// expectWritesBesideHungReads uses only that member. Each linearizable read needs a round of its heartbeats.
+func expectWritesBesideHungReads(r *run, member *cluster.Member) error {
+	if *server != "quorate" {
+		return nil
+	}
+	err := r.await(func() error {
+		if reads := member.Disk.WaitingReads.Load(); reads < 2 {
+			return fmt.Errorf("the list has only %d reads in flight", reads)
+		}
+		return nil
+	})
+	client := r.newClient(quietHost, member)
+	for i := 0; err == nil && i < 10; i++ {
+		err = retry(r.ctx, func(ctx context.Context) error {
+			_, putErr := client.Put(ctx, "/beside-hung-reads", "v")
+			_, getErr := client.Get(ctx, "/beside-hung-reads")
+			return errors.Join(putErr, getErr)
+		})
+	}
+	return err
+}
+
 // The others go on writing, so the member exits when its last bytes are used.
 func fillDisk(_ *run, member *cluster.Member) error {
 	member.AllowExit()

@@ -41,7 +41,7 @@ var faultScenarios = []scenario{
 		description: "the leader's reads hang, and a client lists 100 MB from it",
 		disk:        cluster.DelayedDisk,
 		prepare:     []step{fill(listPrefix, listBytes)},
-		load:        []step{on(leader, hangReads)},
+		load:        []step{on(leader, hangReads, expectWritesBesideHungReads, expectUnfit("DiskStalled"))},
 	},
 	{
 		name:        "disk-full-follower",

@@ -33,6 +33,7 @@ type Disk struct {
 	server               *fuse.Server
 	files                sync.Map // the node IDs of all that were opened
 	syncDelay, readDelay atomic.Int64
+	WaitingReads         atomic.Int64
 }
 
 func mountDisk(dir string, kind DiskKind) (d *Disk, err error) {
@@ -132,6 +133,8 @@ func (d *Disk) Fsync(cancel <-chan struct{}, in *fuse.FsyncIn) fuse.Status {
 }
 
 func (d *Disk) Read(cancel <-chan struct{}, in *fuse.ReadIn, buffer []byte) (fuse.ReadResult, fuse.Status) {
+	d.WaitingReads.Add(1)
 	await(&d.readDelay)
+	d.WaitingReads.Add(-1)
 	return d.RawFileSystem.Read(cancel, in, buffer)
 }

@@ -85,7 +85,7 @@ TEST_F(ReadQueueTest, AFlowWithManyReadsGetsNoMoreOfTheLoopThanAFlowWithOne) {
   EXPECT_EQ(steps, (std::vector{40, 40}));
 }
 
-TEST_F(ReadQueueTest, ATurnEndsAfterOneStepWhenTheDiskIsSlow) {
+TEST_F(ReadQueueTest, ATurnEndsAfterOneStepThatIsSlow) {
   sim::Clock clock;
   member_.context.clock = &clock;
   int steps = 0;

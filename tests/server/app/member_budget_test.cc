@@ -97,5 +97,24 @@ TEST_F(MemoryLimitTest, ReadsCgroupV1WhosePathTheContainerDoesNotSee) {
   EXPECT_EQ(Limit(), std::nullopt);
 }
 
+using CpuLimitTest = MemoryLimitTest;
+
+TEST_F(CpuLimitTest, ReadsCgroupV2AndRoundsUp) {
+  Write("/proc/self/cgroup", "0::/\n");
+  Write("/sys/fs/cgroup/cpu.max", "150000 100000\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), 2U);
+  Write("/sys/fs/cgroup/cpu.max", "max 100000\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), std::nullopt);
+}
+
+TEST_F(CpuLimitTest, ReadsCgroupV1) {
+  Write("/proc/self/cgroup", "3:cpuset:/other\n2:cpu,cpuacct:/pod\n0::/\n");
+  Write("/sys/fs/cgroup/cpu/pod/cpu.cfs_period_us", "50000\n");
+  Write("/sys/fs/cgroup/cpu/pod/cpu.cfs_quota_us", "200000\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), 4U);
+  Write("/sys/fs/cgroup/cpu/pod/cpu.cfs_quota_us", "-1\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), std::nullopt);
+}
+
 }  // namespace
 }  // namespace quorate::server::boot

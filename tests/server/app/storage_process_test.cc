@@ -2,7 +2,9 @@
 #include <gmock/gmock.h>
 
 #include <filesystem>
+#include <thread>
 
+#include "foundation/etcdclient/watch.h"
 #include "tests/server/app/members.h"
 #include "tests/support/wait.h"
 
@@ -50,6 +52,49 @@ TEST(StorageTest, AStoppedMemberStartsFromItsIndexCheckpoint) {
   ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
   EXPECT_EQ(Get(*client, "key1"), "w");
   EXPECT_EQ(Count(*client), 4000);
+}
+
+TEST(StorageTest, ListsAndWatchersSeeALargeDeletionAsOneRevision) {
+  Members members({"a"});
+  members.Start("a", {"a"}, {"--quorate-cache-bytes=4194304"});
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  const auto client = members.Connect({"a"});
+  Fill(*client);
+  etcdserverpb::WatchCreateRequest watched;
+  watched.set_key("key");
+  watched.set_range_end("kez");
+  watched.set_prev_kv(true);
+  const auto watch = etcdclient::Watch::Start(*client, watched).value();
+  std::atomic<int> lists = 0;
+  const auto list = [&](const std::stop_token& stop) {
+    etcdserverpb::RangeRequest all;
+    all.set_key("key");
+    all.set_range_end("kez");
+    all.set_serializable(true);
+    for (const auto lister = members.Connect({"a"}); !stop.stop_requested(); ++lists) {
+      const auto listed = lister->Range(all);
+      ASSERT_TRUE(listed.ok()) << listed.error().message;
+      ASSERT_EQ(listed->kvs_size(), listed->header().revision() == 41 ? 4000 : 0);
+    }
+  };
+  {
+    const std::jthread first(list);
+    const std::jthread second(list);
+    ASSERT_TRUE(WaitFor([&] { return lists >= 2; }));
+    etcdserverpb::TxnRequest txn;
+    txn.add_success()->mutable_request_delete_range()->set_key("key");
+    txn.mutable_success(0)->mutable_request_delete_range()->set_range_end("kez");
+    EXPECT_EQ(client->Txn(txn).value().responses(0).response_delete_range().deleted(), 4000);
+  }
+  const auto heard =
+      watch->Next(std::chrono::seconds(60)).value().value_or(etcdserverpb::WatchResponse());
+  ASSERT_EQ(heard.events_size(), 4000);
+  EXPECT_EQ(heard.events(3999).kv().mod_revision(), 42);
+  EXPECT_EQ(heard.events(3999).prev_kv().value(), "v");
+  members.Kill("a");
+  members.Start("a", {"a"});
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  EXPECT_EQ(Count(*client), 0);
 }
 
 std::vector<std::int32_t> Alarms(etcdclient::Client& client) {

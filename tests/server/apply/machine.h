@@ -20,9 +20,10 @@ namespace quorate::server::apply {
 class Machine : public Waiters {
  public:
   explicit Machine(std::int64_t quota_bytes = 0,
-                   std::size_t write_response_bytes_max = kWriteResponseBytesDefault) {
-    auto store_opened =
-        mvcc::Store::Open({.backend = &backend_, .batch = &batch_, .leases = &lessor_});
+                   std::size_t write_response_bytes_max = kWriteResponseBytesDefault,
+                   mvcc::ReaderPool* pool = nullptr) {
+    auto store_opened = mvcc::Store::Open(
+        {.backend = &backend_, .batch = &batch_, .leases = &lessor_, .reader_pool = pool});
     store_ = std::move(store_opened).value();
     auto opened = Applier::Open({.backend = &backend_,
                                  .batch = &batch_,
@@ -40,12 +41,15 @@ class Machine : public Waiters {
 
   bool Waits(std::uint64_t) const override { return client_waits; }
 
-  Outcome ApplyBytes(std::string bytes) {
+  raft::Entry NextEntry(std::string bytes) {
     raft::Entry entry;
     entry.index = LogIndex{++index_};
     entry.term = Term{2};
     entry.data = raft::Payload(std::move(bytes));
-    return applier_->ApplyEntry(entry);
+    return entry;
+  }
+  Outcome ApplyBytes(std::string bytes) {
+    return applier_->ApplyEntry(NextEntry(std::move(bytes)));
   }
 
   template <typename Response>

@@ -1,10 +1,10 @@
-// A response that refers to cached records, or is taken in parts, has the same bytes as a plain
-// one.
+// A response that is kept in pieces, or is taken in parts, has the same bytes as a plain one.
 #include "server/apply/response_task.h"
 
 #include <google/protobuf/text_format.h>
 
 #include "server/apply/txn.h"
+#include "server/mvcc/write_txn.h"
 #include "tests/server/apply/machine.h"
 
 namespace quorate::server::apply {
@@ -12,7 +12,7 @@ namespace {
 
 class LargeResponseTest : public testing::Test {
  protected:
-  // 6 MB in records that are shared, and 100 KB in records that are copied.
+  // 6 MB in large records, and 100 KB in small ones.
   void SetUp() override {
     for (int i = 0; i < 600; ++i) {
       const std::string value(i % 2 == 0 ? 20'000 : 300, static_cast<char>(i));
@@ -30,12 +30,12 @@ class LargeResponseTest : public testing::Test {
   // Reads a range as the KV service does.
   static std::string ReadInSteps(const Reads& reads, const etcdserverpb::RangeRequest& request) {
     const auto task = reads.StartRange(request, Term{2}).value();
-    task->AllowLazy();
+    task->AllowPieces();
     for (bool done = false; !done;) {
       mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
       done = task->Step(budget).value();
     }
-    return task->is_lazy() ? task->TakePart()->ReadAll() : task->Take();
+    return !task->is_flat() ? task->TakePart()->ReadAll() : task->Take();
   }
 
   using Parts = std::vector<std::string>;
@@ -100,7 +100,7 @@ class LargeResponseTest : public testing::Test {
   storage::Batch batch_;
 };
 
-TEST_F(LargeResponseTest, SharedRecordsGiveTheSameBytes) {
+TEST_F(LargeResponseTest, PiecesGiveTheSameBytes) {
   const Reads& reads = machine_.applier().reads();
   for (const std::string options :
        {"", "limit: 10", "limit: 550", "sort_target: MOD sort_order: DESCEND",
@@ -132,14 +132,14 @@ TEST_F(LargeResponseTest, PartsOfARangeGiveTheSameBytes) {
   }
 }
 
-TEST_F(LargeResponseTest, PartsMayReferToCachedRecords) {
+TEST_F(LargeResponseTest, PartsOfSmallRecordsGiveTheSameBytes) {
   for (int i = 0; i < 1200; ++i) {
     ASSERT_TRUE(machine_.Put("k" + std::to_string(i) + "-", std::string(900, 'v')).ok());
   }
   const Reads& reads = machine_.applier().reads();
   const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l'");
   const auto task = reads.StartRange(request, Term{2}).value();
-  task->AllowLazy();
+  task->AllowPieces();
   const Parts parts = ReadInParts(*task, *task).value();
   EXPECT_GT(parts.size(), 2U);
   EXPECT_TRUE(Joined(parts) == reads.Range(request, Term{2}).value());

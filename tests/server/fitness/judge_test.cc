@@ -86,5 +86,12 @@ TEST_F(JudgeTest, AnUnfitLeaderTransfersLeadershipWithPauses) {
   EXPECT_EQ(transfers_, 2);
 }
 
+TEST_F(JudgeTest, ASlowReadIsNoFaultButOneThatHangsIs) {
+  vitals_.read_running = seconds(8);
+  EXPECT_FALSE(RunFor(seconds(1)).report.troubled);
+  vitals_.read_running = seconds(10);
+  EXPECT_EQ(RunFor(seconds(1)).verdict, (Verdict{UnfitReason::kDiskStalled, true}));
+}
+
 }  // namespace
 }  // namespace quorate::server::fitness

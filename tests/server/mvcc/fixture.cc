@@ -1,6 +1,7 @@
 #include "tests/server/mvcc/fixture.h"
 
 #include "foundation/base/check.h"
+#include "server/mvcc/write_txn.h"
 
 namespace quorate::server::mvcc {
 

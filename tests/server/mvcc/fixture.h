@@ -29,6 +29,7 @@ class FakeLeases final : public LeaseBook {
 class FakeListener final : public ChangeListener {
  public:
   void OnChanges(Revision revision, std::span<const Change> changes) override;
+  void OnLargeChange(Revision, std::string_view key, bool) override { heard.emplace_back(key); }
 
   std::vector<std::string> heard;  // "5.0 put a=1 v2 (3.0)", "6.1 delete b (2.0)"
 };

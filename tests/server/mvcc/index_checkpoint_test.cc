@@ -6,6 +6,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/crc32c.h"
+#include "server/mvcc/write_txn.h"
 #include "tests/server/mvcc/fixture.h"
 
 namespace quorate::server::mvcc {

@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <random>
 
+#include "server/mvcc/write_txn.h"
 #include "tests/server/mvcc/fixture.h"
+#include "tests/server/mvcc/manual_pool.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -96,6 +98,7 @@ class StorePropertyTest : public StoreTest, public testing::WithParamInterface<u
  protected:
   std::mt19937 random_{GetParam()};  // NOLINT: a fixed seed replays
   Twin twin_;
+  ManualPool pool_;
   // Ranges that began inside a transaction, and what they must answer.
   std::vector<std::pair<std::unique_ptr<RangeTask>, std::string>> unfinished_;
 
@@ -164,9 +167,11 @@ class StorePropertyTest : public StoreTest, public testing::WithParamInterface<u
   }
 
   void StepUnfinished(std::size_t units) {
-    std::erase_if(unfinished_, [units](const auto& range) {
+    std::erase_if(unfinished_, [this, units](const auto& range) {
       RangeTask& task = *range.first;
-      if (!*task.Step(units)) return false;
+      if (Draw(2) == 0) pool_.RunOne(random_());
+      ReadBudget budget = units < 1000 ? ReadBudget(units, pool_.readers) : ReadBudget(units);
+      if (!*task.Step(budget)) return false;
       const std::string body = task.Take().body;
       EXPECT_EQ(body, range.second);
       EXPECT_LE(task.bytes(), body.size());

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "server/mvcc/write_txn.h"
 #include "tests/server/mvcc/fixture.h"
 
 namespace quorate::server::mvcc {

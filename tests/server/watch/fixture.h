@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "proto/rpc.pb.h"
+#include "server/mvcc/write_txn.h"
 #include "server/storage/memory_backend.h"
 #include "server/watch/hub.h"
 

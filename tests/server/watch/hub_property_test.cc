@@ -3,6 +3,8 @@
 #include <random>
 
 #include "foundation/base/bytes.h"
+#include "server/mvcc/write_txn.h"
+#include "tests/server/mvcc/manual_pool.h"
 #include "tests/server/watch/fixture.h"
 
 namespace quorate::server::watch {
@@ -63,18 +65,23 @@ class HubPropertyTest : public HubTest, public testing::WithParamInterface<unsig
  protected:
   std::mt19937 random_{GetParam()};  // NOLINT: a fixed seed replays
   RandomSink random_sink_;
+  mvcc::ManualPool pool_;
   std::vector<Fact> facts_;
   std::map<std::string, std::string> now_;
 
   std::int64_t Draw(std::int64_t below) { return static_cast<std::int64_t>(random_()) % below; }
   std::string Key() { return std::string(1, static_cast<char>('a' + Draw(6))); }
 
-  void Change() {
+  void Change(StreamId stream) {
     const std::int64_t revision = store_->revision().value + 1;
     std::map<std::string, std::string> before = now_;
     std::set<std::string> touched;
-    mvcc::WriteTxn txn(*store_);
+    const bool is_large = Draw(20) == 0;
+    if (is_large) Commit();
+    mvcc::WriteTxn txn(*store_,
+                       is_large ? mvcc::WriteTxn::Size::kLarge : mvcc::WriteTxn::Size::kSmall);
     for (auto n = 1 + Draw(3); n > 0; --n) {
+      if (is_large && Draw(5) == 0) Create(stream);
       const std::string key = Key();
       if (!touched.insert(key).second) continue;
       const std::string previous = before.contains(key) ? before[key] : "";
@@ -139,7 +146,7 @@ TEST_P(HubPropertyTest, EveryWatcherHearsExactlyItsEvents) {
   for (int step = 0; step < 3000; ++step) {
     const auto dice = Draw(100);
     if (dice < 50) {
-      Change();
+      Change(stream);
     } else if (dice < 55) {
       Create(stream);
     } else if (dice < 56 && store_->revision().value > 60) {
@@ -155,7 +162,12 @@ TEST_P(HubPropertyTest, EveryWatcherHearsExactlyItsEvents) {
       hub_->Resume(stream);
     } else if (dice < 97) {
       Commit();
-      ASSERT_TRUE(hub_->CatchUp(static_cast<std::size_t>(1 + Draw(30))).ok());
+      pool_.RunOne(random_());
+      mvcc::ReadBudget budget = GetParam() > 8 ? mvcc::ReadBudget(200, pool_.readers)
+                                               : mvcc::ReadBudget(mvcc::ReadBudget::kUnlimited);
+      ASSERT_TRUE(hub_->CatchUp(static_cast<std::size_t>(1 + Draw(30)), budget).ok());
+    } else if (dice < 98) {
+      hub_->Cancel(stream, std::ssize(random_sink_.clients) - Draw(5));
     } else {
       hub_->RequestProgress(stream);
     }
@@ -168,7 +180,7 @@ TEST_P(HubPropertyTest, EveryWatcherHearsExactlyItsEvents) {
   EXPECT_GT(hub_->events_sent(), 1000U);
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, HubPropertyTest, testing::Range(1U, 9U));
+INSTANTIATE_TEST_SUITE_P(Seeds, HubPropertyTest, testing::Range(1U, 17U));
 
 }  // namespace
 }  // namespace quorate::server::watch

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "server/mvcc/write_txn.h"
 #include "tests/server/watch/fixture.h"
 
 namespace quorate::server::watch {

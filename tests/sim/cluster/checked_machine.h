@@ -80,6 +80,8 @@ class CheckedMachine final : public server::node::StateMachine {
       : inner_(inner), member_(member), checks_(checks), hash_every_(hash_every), dead_(dead) {}
 
   bool Prepare(const server::raft::Entry& entry) override { return inner_.Prepare(entry); }
+  bool PrepareWaits() const override { return inner_.PrepareWaits(); }
+  bool InEntry() const override { return inner_.InEntry(); }
   server::node::Outcome Apply(const server::raft::Entry& entry) override;
   server::node::ChangeOutcome ApplyConfChange(const server::raft::Entry& entry,
                                               server::raft::ConfChange change) override;

@@ -57,6 +57,7 @@ Member::Member(Cluster& cluster, server::membership::Member self,
 
 Member::~Member() {
   held_.clear();
+  if (const auto hook = before_machine_ends.lock()) (*hook)();
   driver_.reset();
   checked_.reset();
   machine_.reset();
@@ -138,6 +139,8 @@ Status Member::Start() {
   server::statemachine::MachineOptions options = settings_.machine;
   options.cluster = cluster_.id();
   options.self = id();
+  options.reader_pool = this;
+  options.wake = [this] { driver_->Post([] {}); };
   machine_ = TRY(server::statemachine::Machine::Open(options, std::move(backend), clock_, *this,
                                                      login_tokens_));
   TRY(CheckOwner(replayed));
@@ -347,6 +350,7 @@ void Member::TearDown() {
   if (driver_ != nullptr) log_at_end_ = DurableLog();
   ++life_;  // nothing of the old life may run
   held_.clear();
+  if (const auto hook = before_machine_ends.lock()) (*hook)();
   driver_.reset();
   checked_.reset();
   machine_.reset();

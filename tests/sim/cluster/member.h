@@ -66,6 +66,7 @@ struct Directory {
 };
 
 class Member final : public server::statemachine::MachineServices,
+                     public server::mvcc::ReaderPool,
                      public server::node::Network,
                      public server::apply::Waiters {
  public:
@@ -158,6 +159,7 @@ class Member final : public server::statemachine::MachineServices,
   bool KeepsLeaseFor(std::chrono::nanoseconds late) const;
   // Called after each turn, to hand on what was kept until its end.
   std::function<void(Member&)> after_turn;
+  std::weak_ptr<std::function<void()>> before_machine_ends;
 
   // MachineServices.
   std::shared_ptr<server::node::SnapshotSource> MakeSnapshot(
@@ -170,6 +172,8 @@ class Member final : public server::statemachine::MachineServices,
   void RevokeLease(LeaseId lease) override;
   void CheckpointLeases(const std::vector<server::lease::LeaseCheckpoint>& checkpoints) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
+  // mvcc::ReaderPool.
+  void Submit(Flow flow, std::weak_ptr<server::mvcc::Job> job, std::size_t units) override;
   // node::Network.
   void Send(std::vector<server::raft::Message>& messages) override;
   void SendSnapshot(server::raft::Message message,

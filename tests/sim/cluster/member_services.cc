@@ -90,6 +90,14 @@ void Member::After(std::chrono::nanoseconds delay, std::function<void()> task) {
   Later(delay, [this, task = std::move(task)]() mutable { driver_->Post(std::move(task)); });
 }
 
+// Jobs overtake each other, and some take longer than a heartbeat.
+void Member::Submit(Flow /*flow*/, std::weak_ptr<server::mvcc::Job> job, std::size_t /*units*/) {
+  const std::chrono::microseconds took(random_.Below(random_.Chance(20) ? 200'000 : 3000));
+  After(took, [job = std::move(job)] {
+    if (const auto wanted = job.lock()) wanted->Run();
+  });
+}
+
 bool Member::Waits(std::uint64_t request_id) const {
   return driver_ != nullptr && driver_->Waits(request_id);
 }

@@ -1,0 +1,134 @@
+#include "server/process/reader_threads.h"
+
+#include <pthread.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace quorate::server::process {
+namespace {
+
+constexpr int kReaderNiceness = 5;  // a third of the weight of the Raft loop
+constexpr std::size_t kThreadsForOtherFlows = 3;
+// Several times what a job needs if its rows are cached.
+constexpr auto kComputeTimeMin = std::chrono::microseconds(200);
+constexpr auto kComputeTimePerUnit = std::chrono::nanoseconds(200);
+
+}  // namespace
+
+ReaderThreads::ReaderThreads(std::size_t cpus) : cpus_(cpus) {
+  for (std::size_t i = 0; i < cpus + kDiskThreads; ++i) threads_.emplace_back([this] { Loop(); });
+}
+
+void ReaderThreads::Submit(Flow flow, std::weak_ptr<mvcc::Job> job, std::size_t units) {
+  {
+    const MutexLock lock(mutex_);
+    const auto [jobs, is_new] = queued_.try_emplace(flow);
+    if (is_new) turns_.push_back(flow);
+    // While the disk hangs, the jobs of cancelled calls must not pile up.
+    while (!jobs->second.empty() && jobs->second.front().job.expired()) jobs->second.pop_front();
+    jobs->second.push_back({std::move(job), units});
+    if (!NeedsThread()) return;
+  }
+  changed_.notify_one();
+}
+
+void ReaderThreads::Stop() {
+  {
+    const MutexLock lock(mutex_);
+    stopped_ = true;
+  }
+  changed_.notify_all();
+  threads_.clear();
+}
+
+std::chrono::nanoseconds ReaderThreads::longest_running() const {
+  const MutexLock lock(mutex_);
+  return running_.empty() ? Clock::duration() : Clock::now() - running_.front().began;
+}
+
+void ReaderThreads::Loop() {
+  pthread_setname_np(pthread_self(), "reader");
+  // Linux changes the priority of this thread alone. If that is refused, it runs as before.
+  (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()),
+                    getpriority(PRIO_PROCESS, 0) + kReaderNiceness);
+  std::optional<std::list<Running>::iterator> own;
+  while (true) {
+    std::shared_ptr<mvcc::Job> job;
+    bool needs_thread = false;
+    {
+      const MutexLock lock(mutex_);
+      if (own) running_.erase(*own);
+      if (!Begin()) return;
+      own = std::prev(running_.end());
+      job = running_.back().job.lock();
+      needs_thread = NeedsThread();
+    }
+    if (needs_thread) changed_.notify_one();
+    if (job != nullptr) job->Run();
+  }
+}
+
+bool ReaderThreads::Begin() {
+  while (!stopped_) {
+    const auto turn = NextTurn();
+    const auto busy_until = turn == turns_.end() ? std::nullopt : BusyUntil(*turn);
+    if (turn == turns_.end() || (busy_until && has_standby_)) {
+      changed_.wait(mutex_);
+    } else if (busy_until) {
+      has_standby_ = true;
+      changed_.wait_until(mutex_, *busy_until);
+      has_standby_ = false;
+    } else {
+      const Flow flow = *turn;
+      turns_.erase(turn);
+      std::deque<Queued>& jobs = queued_.at(flow);
+      const Clock::time_point now = Clock::now();
+      const auto cost = kComputeTimePerUnit * static_cast<Clock::rep>(jobs.front().units);
+      running_.push_back({std::move(jobs.front().job), flow, now, now + kComputeTimeMin + cost});
+      jobs.pop_front();
+      if (jobs.empty()) {
+        queued_.erase(flow);
+      } else {
+        turns_.push_back(flow);
+      }
+      return true;
+    }
+  }
+  return false;
+}
+
+ReaderThreads::Turn ReaderThreads::NextTurn() const {
+  if (queued_.contains(kApplyFlow)) return std::find(turns_.begin(), turns_.end(), kApplyFlow);
+  const std::size_t threads = cpus_ + kDiskThreads - 1;
+  if (running_.size() >= threads) return turns_.end();
+  auto turn = turns_.begin();
+  for (; turn != turns_.end(); ++turn) {
+    const auto own = std::ranges::count(running_, *turn, &Running::flow);
+    if (std::cmp_less(own, threads - kThreadsForOtherFlows)) break;
+  }
+  return turn;
+}
+
+std::optional<ReaderThreads::Clock::time_point> ReaderThreads::BusyUntil(Flow flow) const {
+  if (flow == kApplyFlow || running_.size() < cpus_) return std::nullopt;
+  const Clock::time_point now = Clock::now();
+  Clock::time_point first_free = Clock::time_point::max();
+  std::size_t computing = 0;
+  for (const Running& running : running_) {
+    if (running.computes_until <= now) continue;
+    ++computing;
+    first_free = std::min(first_free, running.computes_until);
+  }
+  return computing < cpus_ ? std::nullopt : std::optional(first_free);
+}
+
+bool ReaderThreads::NeedsThread() const {
+  const auto turn = NextTurn();
+  return turn != turns_.end() && (!has_standby_ || !BusyUntil(*turn));
+}
+
+}  // namespace quorate::server::process

@@ -1,0 +1,83 @@
+#include "server/watch/round.h"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace quorate::server::watch {
+namespace {
+
+constexpr std::size_t kPreviousLookupCost = 16;
+
+// The compaction has not passed a watcher that holds a pin.
+mvcc::HistoryCursor::Options HistoryFor(const mvcc::Store& store,
+                                        std::span<Watcher* const> watchers, Revision from) {
+  mvcc::HistoryCursor::Options history = store.HistoryOptions(from, store.revision() + 1);
+  for (const Watcher* watcher : watchers) {
+    if (watcher->pin == nullptr) continue;
+    history.compact_revision = std::min(history.compact_revision, watcher->next - 1);
+  }
+  return history;
+}
+
+}  // namespace
+
+Round::Round(mvcc::Store& store, std::span<Watcher* const> watchers, Revision from,
+             std::size_t rows_max, const RoundLimits& limits, const mvcc::ReadBudget& budget)
+    : store_(store),
+      history_(HistoryFor(store, watchers, from)),
+      pin_(store.Pin(std::max(from - 1, history_.compact_revision))),
+      scan_(std::make_shared<EventScan>(watchers, history_, limits)),
+      job_(mvcc::MakeJob([scan = scan_, source = store.SourceFor(budget), rows_max]() -> Status {
+        TRY(scan->Read(*source, rows_max));
+        if (!scan->wants_previous()) scan->Encode();
+        return {};
+      })),
+      previous_(store, {}),
+      previous_bytes_(SIZE_MAX, limits.read_bytes / 2) {
+  budget.Start(job_, mvcc::ReadBudget::kSlice);
+}
+
+Result<bool> Round::Step(mvcc::ReadBudget& budget) {
+  if (!TRY(budget.Await(*job_))) return false;
+  if (encoding_ || !scan_->wants_previous()) return true;
+  if (!TRY(FetchPrevious(budget))) return false;
+  encoding_ = true;
+  job_ = mvcc::MakeJob([scan = scan_] {
+    scan->Encode();
+    return Status();
+  });
+  budget.Start(job_, mvcc::ReadBudget::kSlice);
+  return budget.Await(*job_);
+}
+
+Result<bool> Round::FetchPrevious(mvcc::ReadBudget& budget) {
+  while (true) {
+    SelectPrevious(budget);
+    if (previous_.empty()) return next_row_ == scan_->rows().size();
+    if (!TRY(previous_.Await(budget))) return false;
+    scan_->AddPrevious(previous_.Take());
+  }
+}
+
+void Round::SelectPrevious(mvcc::ReadBudget& budget) {
+  std::deque<EventScan::Row>& rows = scan_->rows();
+  for (; next_row_ < rows.size() && !previous_.full() && !budget.spent(); ++next_row_) {
+    EventScan::Row& row = rows[next_row_];
+    const Revision revision = row.name.id.main;
+    if (previous_bytes_.spent() && rows[next_row_ - 1].name.id.main != revision) {
+      scan_->EndBefore(revision);
+      next_row_ = rows.size();
+      break;
+    }
+    if (!row.has_previous) continue;
+    budget.Spend(kPreviousLookupCost);
+    const std::optional<mvcc::KeyState> key = store_.StateOf(row.key, revision - 1);
+    row.has_previous = key.has_value();
+    if (!key) continue;
+    previous_bytes_.Charge(0, key->stamp.value_bytes());
+    previous_.Add(*key, budget);
+  }
+  previous_.Flush(budget);
+}
+
+}  // namespace quorate::server::watch
