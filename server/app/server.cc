@@ -56,6 +56,13 @@ void TellServiceManager() {
 
 // The functions stand in the order in which a member goes through them.
 struct Server::Impl {
+  struct Threads {
+    const std::size_t cpus = process::CountUsableCpus();
+    process::ReaderThreads readers{cpus};
+    process::Background background{"background", 2};
+    process::Background log_chores{"log-chores", 1};
+  };
+
   explicit Impl(config::Options given) : options(std::move(given)) {}
   ~Impl() { Stop(); }
 
@@ -94,9 +101,7 @@ struct Server::Impl {
   listeners::MemberTls tls;
   std::unique_ptr<listeners::Ports> ports;
   std::unique_ptr<peerclient::PeerClient> peers;
-  std::unique_ptr<process::Background> background;
-  std::unique_ptr<process::Background> log_chores;
-  std::unique_ptr<process::ReaderThreads> readers;
+  std::unique_ptr<Threads> threads;
   std::unique_ptr<io::File> lock;
   std::unique_ptr<guard::IncarnationLog> incarnation_log;
   ProcessServices services;
@@ -141,11 +146,8 @@ std::optional<guard::ExitReason> Server::Impl::BindPorts() {
   if (!bound.ok()) return guard::ExitReason{ExitCode::kStartFailed, bound.error().message};
   ports = std::move(*bound);
   peers = std::make_unique<peerclient::PeerClient>(ports->peer_loop(), tls.to_peers);
-  background = std::make_unique<process::Background>("background", 2);
-  log_chores = std::make_unique<process::Background>("log-chores", 1);
-  const std::size_t cpus = process::CountUsableCpus();
-  readers = std::make_unique<process::ReaderThreads>(cpus);
-  log::Info("started the reader pool", {{"cpus", cpus}});
+  threads = std::make_unique<Threads>();
+  log::Info("started the reader pool", {{"cpus", threads->cpus}});
   return std::nullopt;
 }
 
@@ -193,7 +195,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   if (!intact.ok()) return boot::ToExitReason(intact.error());
   auto machine_options = MakeMachineOptions(options, budget, {boot.cluster, boot.self});
   machine_options.observer = &observer;
-  machine_options.reader_pool = readers.get();
+  machine_options.reader_pool = &threads->readers;
   machine_options.wake = [this] { driver->Post([] {}); };
   auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
                                             services, *tokens);
@@ -217,7 +219,9 @@ void Server::Impl::MakeNetwork(const boot::Boot& boot) {
           .clock = &clock,
           .disk = &disk,
           .background =
-              [this](std::function<void()> task) { return background->Run(std::move(task)); },
+              [this](std::function<void()> task) {
+                return threads->background.Run(std::move(task));
+              },
           .cluster = &machine->cluster(),
           .counters = &observer.counters(),
           .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }});
@@ -231,7 +235,9 @@ std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
   parts.log = LogParts(options);
   parts.log.writer = std::move(boot.writer);
   parts.log.disk = &disk;
-  parts.log.background = [this](std::function<void()> chore) { log_chores->Run(std::move(chore)); };
+  parts.log.background = [this](std::function<void()> chore) {
+    threads->log_chores.Run(std::move(chore));
+  };
   parts.state_machine = machine.get();
   parts.network = network.get();
   parts.clock = &clock;
@@ -248,7 +254,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
   driver = std::move(*opened);
   services.SetParts({.loop = &ports->peer_loop(),
                      .disk = &disk,
-                     .background = background.get(),
+                     .background = &threads->background,
                      .transport = &network->transport(),
                      .cluster = &machine->cluster(),
                      .driver = driver.get(),
@@ -272,7 +278,7 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .peers = peers.get(),
                        .transport = &network->transport(),
                        .machine = machine.get(),
-                       .readers = readers.get(),
+                       .readers = &threads->readers,
                        .driver = driver.get(),
                        .tokens = tokens.get(),
                        .random = &random,
@@ -280,14 +286,14 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .tls = tls,
                        .gateway = GatewayOptions(options),
                        .discovery_service = options.discovery_service});
-  duties::MonitorReserve(ports->peer_loop(), *background, machine->applier().quota(), boot.reserve,
-                         [this] { client_api->fitness_monitor().CheckNow(); });
+  duties::MonitorReserve(ports->peer_loop(), threads->background, machine->applier().quota(),
+                         boot.reserve, [this] { client_api->fitness_monitor().CheckNow(); });
   guard = MakeGuard(
       GuardParts{.loop = &ports->peer_loop(),
                  .peers = peers.get(),
                  .context = &client_api->context(),
                  .incarnation_log = incarnation_log.get(),
-                 .background = background.get(),
+                 .background = &threads->background,
                  .observer = &observer,
                  .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }},
       CorruptionOptions(options));
@@ -412,9 +418,9 @@ void Server::Impl::EndConnections() {
   if (network != nullptr) network->Stop();
   ports->DrainPeers();
   if (client_api != nullptr) client_api->Stop();
-  readers->Stop();
-  background->Stop();
-  log_chores->Stop();
+  threads->readers.Stop();
+  threads->background.Stop();
+  threads->log_chores.Stop();
   ports->peer_loop().RunSync([this] {
     duties.reset();
     guard.reset();

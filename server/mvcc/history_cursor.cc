@@ -76,6 +76,8 @@ Status HistoryCursor::CheckNoRowFollows() const {
   if (!last_.ends_revision()) TRY(check_absent({last_.main, last_.sub + 1}));
   const bool revision_goes_on = rows_->Valid() && row_.id.main == last_.main;
   if (revision_goes_on || last_.main == Revision{INT64_MAX}) return {};
+  // A live view may get that revision at any time.
+  if (options_.end && last_.main + 1 >= *options_.end) return {};
   return check_absent({last_.main + 1, 0});
 }
 

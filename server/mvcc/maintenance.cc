@@ -40,7 +40,8 @@ bool Store::compaction_due() const {
 }
 
 bool Store::HeldBack() const {
-  return !readers_.empty() && *readers_.begin() < compact_revision_;
+  return (!readers_.empty() && *readers_.begin() < compact_revision_) ||
+         views_->PinsBelow(compact_revision_);
 }
 
 Status Store::CompactStep(StepBudget budget, const Readers& readers) {

@@ -4,7 +4,7 @@
 // bytes of a repeated protobuf field, and they are taken in the order of Add. A few records that
 // are in memory are encoded on the loop, which costs less than the handover.
 //
-//   while (!reader.full()) reader.Add(NextKey(), budget);
+//   for (; !reader.full(); ++key) reader.Add(*key, budget);
 //   reader.Flush(budget);
 //   if (TRY(reader.Await(budget))) Use(reader.Take());
 //

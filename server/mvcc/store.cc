@@ -67,16 +67,14 @@ void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {
 
 std::shared_ptr<storage::Reader> Store::NewView() const {
   if (frozen_) return frozen_->view;
-  ++*views_;
-  return {parts_.backend->NewView().release(), [views = views_](storage::Reader* view) {
-            delete view;
-            --*views;
-          }};
+  return views_->Track(parts_.backend->NewView());
 }
 
 std::shared_ptr<const storage::Reader> Store::SourceFor(const ReadBudget& budget) const {
-  if (budget.has_pool() || frozen_) return NewView();
-  return {std::shared_ptr<void>(), parts_.backend};
+  if (frozen_) return frozen_->view;
+  if (!budget.has_pool()) return {std::shared_ptr<void>(), parts_.backend};
+  return views_->Track(parts_.backend->NewLiveView(),
+                       readers_.empty() ? revision_ : *readers_.begin());
 }
 
 std::optional<RangeAnswer> Store::TryGet(const RangeQuery& query) {

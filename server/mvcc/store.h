@@ -17,7 +17,6 @@
 // Thread: the raft+apply loop.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -38,6 +37,7 @@
 #include "server/mvcc/index_checkpoint.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_book.h"
+#include "server/mvcc/open_views.h"
 #include "server/mvcc/range.h"
 #include "server/mvcc/range_count.h"
 #include "server/mvcc/read_budget.h"
@@ -72,7 +72,7 @@ class Store {
   std::unique_ptr<KeyIndex> Reload(Restored restored);
   // Whether no ReadPin and no view is alive.
   bool idle() const { return readers_.empty() && open_views() == 0; }
-  int open_views() const { return *views_; }  // any thread
+  int open_views() const { return views_->count(); }  // any thread
   ReaderPool* reader_pool() const { return parts_.reader_pool; }
   std::size_t reader_count() const { return readers_.size(); }
   ~Store();
@@ -105,7 +105,8 @@ class Store {
   }
   // The backend as of the last Committed(), for any thread.
   std::shared_ptr<storage::Reader> NewView() const;
-  // What a job reads that is started at once with this budget.
+  // What a job reads that is started at once with this budget. It keeps what is pinned now,
+  // because a running job may outlive its task, and would take a compacted row for damage.
   std::shared_ptr<const storage::Reader> SourceFor(const ReadBudget& budget) const;
 
   // Answers a plain read of one key if that needs no disk; otherwise nullopt.
@@ -249,7 +250,7 @@ class Store {
   std::vector<Written> writing_;              // by the present WriteTxn
   bool in_txn_ = false;
   std::optional<Frozen> frozen_;
-  const std::shared_ptr<std::atomic<int>> views_ = std::make_shared<std::atomic<int>>(0);
+  const std::shared_ptr<OpenViews> views_ = std::make_shared<OpenViews>();
   std::string scratch_;
   StoreCounts counts_;
 };

@@ -116,6 +116,9 @@ class Backend : public Reader {
   // A consistent state that later commits do not change. Drop it soon, because the store must keep
   // every row that it shows.
   virtual std::unique_ptr<Reader> NewView() const = 0;
+  // A view that has all commits so far, but may show later ones too. Prefer it for frequent reads:
+  // the end of a consistent view makes RocksDB rewrite the files that it has never compacted.
+  virtual std::unique_ptr<Reader> NewLiveView() const { return NewView(); }
 
   // A copy of the present state as a store of its own at `path`, which must not exist (hard links
   // where the engine can). RocksBackend allows it on any thread that holds a view; the copy then

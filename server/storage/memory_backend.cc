@@ -41,7 +41,8 @@ Extent ExtentOf(const MemoryRows& rows) {
 
 class MemoryView final : public Reader {
  public:
-  explicit MemoryView(MemoryFamilies families) : families_(std::move(families)) {}
+  explicit MemoryView(MemoryFamilies families) : copy_(std::move(families)), families_(copy_) {}
+  explicit MemoryView(const MemoryFamilies* live) : families_(*live) {}
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
     return Find(*families_[Slot(family)], key, value);
   }
@@ -52,7 +53,8 @@ class MemoryView final : public Reader {
   Result<Extent> AtMost(Family family) const override { return ExtentOf(*families_[Slot(family)]); }
 
  private:
-  MemoryFamilies families_;
+  MemoryFamilies copy_;
+  const MemoryFamilies& families_;
 };
 
 std::string BigEndian(std::uint64_t number) {
@@ -160,6 +162,10 @@ Status MemoryBackend::Flush(Wait) {
 
 std::unique_ptr<Reader> MemoryBackend::NewView() const {
   return std::make_unique<MemoryView>(live_);
+}
+
+std::unique_ptr<Reader> MemoryBackend::NewLiveView() const {
+  return std::make_unique<MemoryView>(&live_);
 }
 
 Status MemoryBackend::Checkpoint(const std::string& path) {

@@ -6,7 +6,7 @@
 // a family at the family's next change.
 //
 // Ownership: shares the MemoryStorage.
-// Thread: as Backend.
+// Thread: as Backend, but a live view belongs to the committing thread.
 #pragma once
 
 #include <array>
@@ -54,6 +54,7 @@ class MemoryBackend : public Backend {
   LogIndex FlushedIndex() const override;
   Status Flush(Wait wait) override;
   std::unique_ptr<Reader> NewView() const override;
+  std::unique_ptr<Reader> NewLiveView() const override;
   Status Checkpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> NewIncoming() override;

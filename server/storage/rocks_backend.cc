@@ -99,9 +99,12 @@ Result<Extent> ReadExtent(const RocksEngine& engine, Family family) {
 
 class RocksView final : public Reader {
  public:
-  explicit RocksView(std::shared_ptr<RocksEngine> engine)
-      : engine_(std::move(engine)), snapshot_(engine_->db().GetSnapshot()) {}
-  ~RocksView() override { engine_->db().ReleaseSnapshot(snapshot_); }
+  // Releases the snapshot at its end. Null: a live view.
+  RocksView(std::shared_ptr<RocksEngine> engine, const rocksdb::Snapshot* snapshot)
+      : engine_(std::move(engine)), snapshot_(snapshot) {}
+  ~RocksView() override {
+    if (snapshot_ != nullptr) engine_->db().ReleaseSnapshot(snapshot_);
+  }
   RocksView(const RocksView&) = delete;
   RocksView& operator=(const RocksView&) = delete;
 
@@ -207,7 +210,8 @@ class RocksBackend final : public Backend {
   LogPosition position() const override { return position_; }
   LogIndex FlushedIndex() const override { return progress_->flushed_index(); }
   Status Flush(Wait wait) override;
-  std::unique_ptr<Reader> NewView() const override;
+  std::unique_ptr<Reader> NewView() const override { return MakeView(/*is_live=*/false); }
+  std::unique_ptr<Reader> NewLiveView() const override { return MakeView(/*is_live=*/true); }
   Status Checkpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> NewIncoming() override;
@@ -219,6 +223,7 @@ class RocksBackend final : public Backend {
 
  private:
   Result<std::uint64_t> ReadNumber(std::string_view row) const;
+  std::unique_ptr<Reader> MakeView(bool is_live) const;
   Status Fail(Error error);
   Status SwapDirectories(const std::string& incoming);
 
@@ -321,11 +326,11 @@ Status RocksBackend::Commit(const Batch& batch, LogPosition position) {
   return {};
 }
 
-std::unique_ptr<Reader> RocksBackend::NewView() const {
+std::unique_ptr<Reader> RocksBackend::MakeView(bool is_live) const {
   if (const Status released = held_->Release(); !released.ok()) {
     return std::make_unique<FailedView>(released.error());
   }
-  return std::make_unique<RocksView>(engine_);
+  return std::make_unique<RocksView>(engine_, is_live ? nullptr : engine_->db().GetSnapshot());
 }
 
 void RocksBackend::Reclaim() {

@@ -108,6 +108,27 @@ TEST_F(ReaderPoolTest, ADroppedRangeReleasesTheStoreAndItsJobs) {
   EXPECT_FALSE(pool_.RunOne());
 }
 
+TEST_F(ReaderPoolTest, ACompactionWaitsForARunningJobOfADroppedRange) {
+  auto task = store_->StartRange({.key = "k", .range_end = "l", .revision = Revision{601}}).value();
+  ReadBudget budget(ReadBudget::kUnlimited, pool_.readers);
+  EXPECT_FALSE(task->Step(budget).value());
+  const std::shared_ptr<Job> running = pool_.jobs.front().lock();
+  task.reset();
+  Compact(store_->revision().value, 1000);
+  running->Run();
+  EXPECT_TRUE(running->status().ok());
+  EXPECT_TRUE(store_->compaction_due());
+}
+
+TEST_F(ReaderPoolTest, AWriteDuringAScanOfTheHistoryIsNoDamage) {
+  const auto source = store_->SourceFor(ReadBudget(1, pool_.readers));
+  HistoryCursor cursor(*source, store_->HistoryOptions(store_->revision(), store_->revision() + 1));
+  Put("later", "v");
+  cursor.Next();
+  EXPECT_FALSE(cursor.Valid());
+  EXPECT_TRUE(cursor.status().ok());
+}
+
 TEST_F(ReaderPoolTest, AMissingRowFailsTheRange) {
   batch_.Delete(storage::Family::kRev, RowName({Revision{3}, 0}, false).text());
   Commit();

@@ -47,6 +47,9 @@ class CheckedBackend final : public server::storage::Backend {
   LogIndex FlushedIndex() const override { return inner_->FlushedIndex(); }
   Status Flush(Wait wait) override { return dead_ ? Status() : inner_->Flush(wait); }
   std::unique_ptr<server::storage::Reader> NewView() const override { return inner_->NewView(); }
+  std::unique_ptr<server::storage::Reader> NewLiveView() const override {
+    return inner_->NewLiveView();
+  }
   Status Checkpoint(const std::string& path) override {
     return WriteCheckpoint(*inner_, disk_, path);
   }
