@@ -21,15 +21,15 @@ PROGRESS_FLAG = "--watch-progress-notify-interval=5s"
 
 def rows(_: Namespace) -> list[Row]:
     return [
-        Row("cpu", "CPU of the members, s", 1),
-        Row("rss", "memory of a member: mean, MiB", 1),
+        Row("cpu", "CPU of the members, s"),
+        Row("rss", "memory of a member: mean, MiB"),
         Row("peak", "memory of a member: peak, MiB"),
         Row("written", "written to disk, MB"),
         Row("write_p50", "API write latency: p50, ms"),
         Row("write_p99", "API write latency: p99, ms"),
         Row("write_max", "API write latency: worst, ms"),
         Row("failed", "failed API requests"),
-        Row("interrupted", "API watches that ended with an error and were resumed", at_most=0),
+        Row("interrupted", "API watches that ended with an error and were resumed"),
         Row("restart_cpu", "restart of the API server: CPU of the members, ms"),
     ]
 

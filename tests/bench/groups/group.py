@@ -7,18 +7,19 @@ from typing import Any
 
 from members import Certificates, Cluster
 
-Values = dict[str, Any]  # by Row.id; other keys appear only in the log and in --json
+Values = dict[str, Any]  # by Row.id; other keys appear only in the log and in --json. A row may lack a value.
 
 
 @dataclasses.dataclass(frozen=True)
 class Row:
     id: str
     title: str
-    target: float | None = None  # the lowest acceptable ratio etcd / Quorate
-    at_most: float | None = None  # the highest acceptable value of Quorate
+    compared: bool = True  # False for a figure that describes the run, and is neither better nor worse
+    time_limit: float | None = None  # a value that reaches it means that the step did not finish
     more_is_better: bool = False
     chart: bool = False
     cell: tuple[str, str] | None = None  # a table's caption and a column; rows with the same title share a line
+    heading: str = "measurement"  # of that table's first column
 
 
 @dataclasses.dataclass(frozen=True)

@@ -51,7 +51,8 @@ def usual_size(args: Namespace, case: Case) -> int:
 
 
 def rows_of(args: Namespace, cells: Sequence[Cell]) -> list[Row]:
-    return [Row(f"{case.name}.{value}", f"{case.title} ({usual_size(args, case):,})", cell=(caption, column))
+    return [Row(f"{case.name}.{value}", f"{case.title} ({usual_size(args, case):,})", cell=(caption, column),
+                heading="case (usual size)")
             for case in chosen_cases(args) for caption, column, value in cells]
 
 

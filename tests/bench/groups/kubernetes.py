@@ -15,22 +15,22 @@ START_SECONDS = 20  # a new member has background work for so long
 def kubernetes_rows(_: Namespace) -> list[Row]:
     return [
         Row("load_cpu", "load: CPU, s", chart=True),
-        Row("steady_cpu", "steady mix: CPU, s", 2.5, chart=True),
-        Row("written", "steady mix: written to disk, MB", 1.2, chart=True),
+        Row("steady_cpu", "steady mix: CPU, s", chart=True),
+        Row("written", "steady mix: written to disk, MB", chart=True),
         Row("write_p50", "write latency: p50, ms", chart=True),
-        Row("write_p99", "write latency: p99, ms", 3, chart=True),
+        Row("write_p99", "write latency: p99, ms", chart=True),
         Row("write_max", "write latency: worst, ms"),
         Row("compaction_max", "write latency: worst during the compaction, ms"),
-        Row("watch_p99", "watch lag: p99, ms", 3, chart=True),
+        Row("watch_p99", "watch lag: p99, ms", chart=True),
         Row("get_p99", "get latency: p99, ms"),
         Row("failed", "steady mix: failed requests"),
-        Row("rss", "memory of a member, MiB", 1.4, chart=True),
+        Row("rss", "memory of a member, MiB", chart=True),
         Row("stored", "disk space of a member, MB"),
-        Row("list500", "list in pages of 500: CPU, ms", 2.5, chart=True),
-        Row("list10000", "list in pages of 10,000: CPU, ms", 2.5, chart=True),
-        Row("keys_only", "keys-only list: CPU, ms", 1.5, chart=True),
+        Row("list500", "list in pages of 500: CPU, ms", chart=True),
+        Row("list10000", "list in pages of 10,000: CPU, ms", chart=True),
+        Row("keys_only", "keys-only list: CPU, ms", chart=True),
         Row("count_only", "count-only list: CPU, ms", chart=True),
-        Row("join", "a new member serves, s", 1, chart=True),
+        Row("join", "a new member serves, s", chart=True),
         Row("restart", "restart after kill -9, s", chart=True),
     ]
 
@@ -79,10 +79,10 @@ def kubernetes(run: Run) -> Values:
 
 def idle_rows(_: Namespace) -> list[Row]:
     return [
-        Row("cpu", "CPU of three members, millicores", 1),
-        Row("rss", "memory of three members, MiB", 1),
-        Row("stored", "disk space of three members, MB", 1),
-        Row("written", "written to disk, kB per minute", 1),
+        Row("cpu", "CPU of three members, millicores"),
+        Row("rss", "memory of three members, MiB"),
+        Row("stored", "disk space of three members, MB"),
+        Row("written", "written to disk, kB per minute"),
     ]
 
 

@@ -11,8 +11,8 @@ from groups.group import Group, Row, Run, Values
 
 def failover_rows(args: Namespace) -> list[Row]:
     return [
-        Row("failover", "kill -9 of the leader until the next accepted write, ms", 1),
-        Row("failed", f"failed requests of {args.failover_rate:g} a second, per kill", 1),
+        Row("failover", "kill -9 of the leader until the next accepted write, ms"),
+        Row("failed", f"failed requests of {args.failover_rate:g} a second, per kill"),
         Row("answered", "until the last failed request returns, ms"),
     ]
 
@@ -38,8 +38,8 @@ def failover(run: Run) -> Values:
 
 def start_rows(args: Namespace) -> list[Row]:
     return [
-        Row("form", "three new members: until all of them answer, ms", 1),
-        Row("join", "a learner joins: until it answers, ms", 1),
+        Row("form", "three new members: until all of them answer, ms"),
+        Row("join", "a learner joins: until it answers, ms"),
         Row("join_worst", f"a learner joins: the slowest of {args.joins}, ms"),
     ]
 

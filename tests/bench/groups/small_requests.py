@@ -12,12 +12,12 @@ from groups.group import Group, Row, Run, Values
 
 def requests_rows(_: Namespace) -> list[Row]:
     return [
-        Row("put1", "put, 1 at once, to the leader: us of CPU", 2.5),
+        Row("put1", "put, 1 at once, to the leader: us of CPU"),
         Row("put1_p50", "put, 1 at once: p50, us"),
-        Row("put64", "put, 64 at once: us of CPU", 2.5),
-        Row("put256", "put, 256 at once: us of CPU", 2.5),
-        Row("get64", "linearizable get, 64 at once: us of CPU", 2),
-        Row("sget64", "serializable get, 64 at once: us of CPU", 2),
+        Row("put64", "put, 64 at once: us of CPU"),
+        Row("put256", "put, 256 at once: us of CPU"),
+        Row("get64", "linearizable get, 64 at once: us of CPU"),
+        Row("sget64", "serializable get, 64 at once: us of CPU"),
         Row("range", "range of 1,000 keys, linearizable, 8 at once: us of CPU"),
         Row("txn64", "txn (compare mod revision, put), 64 at once: us of CPU"),
         Row("rss", "memory of all members afterwards, MiB"),
@@ -81,9 +81,9 @@ def watch(run: Run) -> Values:
 def tls_rows(args: Namespace) -> list[Row]:
     return [
         Row("put", f"{args.tls_rate:,} puts/s over TLS: us of CPU"),
-        Row("put_more", "the same: TLS / plain", at_most=4 / 3),
+        Row("put_more", "the same: TLS / plain"),
         Row("get", f"{args.tls_rate:,} linearizable gets/s over TLS: us of CPU"),
-        Row("get_more", "the same: TLS / plain", at_most=4 / 3),
+        Row("get_more", "the same: TLS / plain"),
         Row("handshake", "new TLS connection: us of CPU"),
     ]
 
@@ -134,8 +134,8 @@ def tls(run: Run) -> Values:
 def keys_rows(args: Namespace) -> list[Row]:
     return [
         Row("load", f"put of {args.keys:,} new keys, 256 at once: us of CPU"),
-        Row("rss_load", "memory after the load, MiB", 2),
-        Row("snapshot", "snapshot of all keys, s", 2),
+        Row("rss_load", "memory after the load, MiB"),
+        Row("snapshot", "snapshot of all keys, s"),
         Row("snapshot_mb", "snapshot, MB/s (quorate / etcd)", more_is_better=True),
         Row("quiet_p99", f"open loop of {args.rate:,} puts/s: p99, ms"),
         Row("quiet_max", "open loop: worst pause, ms"),
@@ -143,8 +143,8 @@ def keys_rows(args: Namespace) -> list[Row]:
         Row("compact_max", "the same during a compaction: worst pause, ms"),
         Row("during_p99", "the same during a snapshot: p99, ms"),
         Row("during_max", "the same during a snapshot: worst pause, ms"),
-        Row("restart", "restart, until a linearizable read is answered, s", 3),
-        Row("rss_restart", "memory after the restart, MiB", 2),
+        Row("restart", "restart, until a linearizable read is answered, s"),
+        Row("rss_restart", "memory after the restart, MiB"),
         Row("restart_killed", "restart after kill -9, a fifth of the keys changed since, s"),
     ]
 

@@ -7,7 +7,7 @@ import html
 import math
 from collections.abc import Sequence
 
-from report.results import Result, figure
+from report.results import Result, figure, interval_name
 
 WIDTH, LEFT, RIGHT, TOP, LINE = 760, 250, 650, 64, 26  # pixels
 EXPONENT_MAX = 5  # longer bars are cut at a factor of 32
@@ -45,11 +45,13 @@ def chart(title: str, results: Sequence[Result]) -> str | None:
     def x(ratio: float) -> float:
         return LEFT + (RIGHT - LEFT) * (exponent(ratio) - first) / (last - first)
 
+    interval = interval_name(results)
+    legend = f" Lines are {interval}s." if interval else ""
     bottom = TOP + LINE * len(bars)
     parts = [f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" viewBox="0 0 {WIDTH} {bottom + 32}" role="img">',
              f"<title>{html.escape(title)}</title>", STYLE, '<rect class="page" width="100%" height="100%" rx="6"/>',
              f'<text class="title" x="16" y="26">{html.escape(title)}</text>',
-             text(16, 46, "etcd's figure divided by Quorate's. Above 1, Quorate needs less. Lines are 95% intervals.")]
+             text(16, 46, "etcd's figure divided by Quorate's. Above 1, Quorate needs less." + legend)]
     for power in range(first, last + 1):
         at = x(2.0**power)
         parts += [line("grid" if power else "mark", at, TOP, at, bottom),
@@ -60,6 +62,6 @@ def chart(title: str, results: Sequence[Result]) -> str | None:
         style = "behind" if result.behind else "ahead"
         parts += [text(LEFT - 12, y + 4, result.row.title.rsplit(", ", 1)[0], "end"),  # a ratio has no unit
                   f'<rect class="{style}" x="{begin:.1f}" y="{y - 8:.0f}" width="{end - begin:.1f}" height="16"/>',
-                  line("mark", x(ratio.low), y, x(ratio.high), y),
+                  *([line("mark", x(ratio.low), y, x(ratio.high), y)] if interval else []),
                   text(RIGHT + 14, y + 4, figure(ratio.median) + (" behind" if result.behind else ""))]
     return "\n".join([*parts, "</svg>", ""])

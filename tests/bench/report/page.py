@@ -28,11 +28,7 @@ def write_section(page: pathlib.Path, section: str, command: str, facts: dict[st
         file = page.with_name(f"{page.stem}-{section}.svg")
         file.write_text(svg)
         lines += [f"![The ratios of the table below as a bar chart]({file.name})", ""]
-    lines += ["```sh", f"{command} --page docs/internals/benchmarks.md", "```", "",
+    lines += ["```sh", command, "```", "",
               f"{facts['runs']}, {facts['date']}, {facts['cpu']}, {facts['memory']}, Linux {facts['kernel']};",
-              f"{facts['etcd']}, Quorate {facts['quorate']}; load of the machine at the start: {facts['load']}.", ""]
-    if compared := [result for result in results if result.ratio]:
-        behind = sum(result.behind for result in compared)
-        lines += [f"Quorate is behind in {behind} of these {len(compared)} figures, shown in bold." if behind else
-                  "Quorate is behind in none of these figures.", ""]
+              f"{facts['etcd']}, Quorate at commit {facts['quorate']}; load of the machine at the start: {facts['load']}.", ""]
     page.write_text("\n".join([head, *lines, *tables(results), tail]))

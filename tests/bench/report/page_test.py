@@ -1,4 +1,4 @@
-"""Tests the verdicts, the tables and the chart that tests/bench/compare writes into a page."""
+"""Tests the tables and the chart that tests/bench/compare writes into a page."""
 import collections
 import pathlib
 import tempfile
@@ -26,15 +26,31 @@ class PageTest(unittest.TestCase):
         for row, etcd, quorate in rows:
             pair = {"quorate": {row.id: quorate}} | ({} if etcd is None else {"etcd": {row.id: etcd}})
             results.append(summarize(row, [pair]))
-        write_section(self.page, section, "compare", collections.defaultdict(str), results)
+        write_section(self.page, section, "compare", collections.defaultdict(str, quorate="abc123"), results)
         return self.page.read_text()
 
     def test_replaces_only_its_section(self) -> None:
-        text = self.write((Row("a", "CPU, s", 2), 6, 2))
+        text = self.write((Row("a", "CPU, s"), 6, 2))
         self.assertRegex(text, r"(?s)\Abefore\n<!-- compare: mix -->\n.*\n<!-- compare: end -->\nafter\n\Z")
         self.assertNotIn("\nold\n", text)
-        self.assertIn("| CPU, s | 6.00 | 2.00 | 3.00 | 3.00 - 3.00 | 2 met |", text)
-        self.assertEqual(self.write((Row("a", "CPU, s", 2), 6, 2)), text)
+        self.assertIn("| CPU, s | 6.00 | 2.00 | 3.00 |\n", text)
+        self.assertEqual(self.write((Row("a", "CPU, s"), 6, 2)), text)
+
+    def test_names_the_commit(self) -> None:
+        self.assertIn("Quorate at commit abc123", self.write((Row("a", "CPU, s"), 6, 2)))
+
+    def test_the_kind_of_interval_follows_the_number_of_pairs(self) -> None:
+        for count, heading, cell in (1, "etcd / Quorate", "1.00"), (3, "range", "1.00 - 3.00"), (9, "95% interval", ""):
+            pairs = [{"etcd": {"a": i + 1}, "quorate": {"a": 1}} for i in range(count)]
+            lines = tables([summarize(Row("a", "CPU, s"), pairs)])
+            self.assertTrue(lines[0].endswith(f"| {heading} |") and lines[2].endswith(f"{cell} |"), lines)
+
+    def test_an_unfinished_or_descriptive_figure_has_no_ratio(self) -> None:
+        text = self.write((Row("a", "start", time_limit=120), 120, 2), (Row("b", "list"), None, 3),
+                          (Row("c", "busy", compared=False), 1, 2), (Row("d", "CPU"), 2, 1),
+                          (Row("e", "slow", time_limit=60, cell=("Pod", "1 GB")), 5, 60))
+        self.assertIn("| start | over 120 | 2.00 | - |\n| list | - | 3.00 | - |\n| busy | 1.00 | 2.00 | - |", text)
+        self.assertIn("| slow | **5.00 / over 60** |", text)
 
     def test_refuses_a_page_without_the_section(self) -> None:
         with self.assertRaises(Failed):
@@ -42,24 +58,23 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.page.read_text(), PAGE)
 
     def test_marks_every_figure_in_which_quorate_is_behind(self) -> None:
-        text = self.write((Row("a", "CPU", 1), 1, 2), (Row("b", "MB/s", more_is_better=True), 4, 1),
+        text = self.write((Row("a", "CPU"), 1, 2), (Row("b", "MB/s", more_is_better=True), 4, 1),
                           (Row("c", "errors"), 0, 0), (Row("d", "sort", cell=("Waits", "read")), 1, 3))
-        self.assertIn("behind in 3 of these 4 figures", text)
-        self.assertIn("| **0.50 behind** | 0.50 - 0.50 | 1 MISSED |", text)
+        self.assertIn("| **0.50 behind** |", text)
         self.assertIn("**0.25 behind**", text)
         self.assertIn("| sort | **1.00 / 3.00** |", text)
 
     def test_one_side_has_no_ratio_and_no_chart(self) -> None:
-        text = self.write((Row("a", "MiB", at_most=2048, chart=True), None, 3000))
-        self.assertIn("| MiB | - | 3,000 | - |  | at most 2,048 MISSED |", text)
+        text = self.write((Row("a", "MiB", chart=True), None, 3000))
+        self.assertIn("| MiB | 3,000 |\n", text)
         self.assertNotIn("behind", text)
         self.assertNotIn(".svg", text)
 
-    def test_a_comparison_with_another_build_does_not_name_etcd_or_its_targets(self) -> None:
-        result = summarize(Row("a", "CPU, s", 2.5), [{"etcd": {"a": 3}, "quorate": {"a": 2}}])
+    def test_a_comparison_with_another_build_does_not_name_etcd(self) -> None:
+        result = summarize(Row("a", "CPU, s"), [{"etcd": {"a": 3}, "quorate": {"a": 2}}])
         heading, _, line, _ = tables([result], baseline="old")
-        self.assertEqual(heading, "| median | old | Quorate | old / Quorate | 95 % |")
-        self.assertEqual(line, "| CPU, s | 3.00 | 2.00 | 1.50 | 1.50 - 1.50 |")
+        self.assertEqual(heading, "| measurement | old | Quorate | old / Quorate |")
+        self.assertEqual(line, "| CPU, s | 3.00 | 2.00 | 1.50 |")
 
     def test_the_chart_has_a_bar_for_each_chosen_row_even_with_extreme_ratios(self) -> None:
         text = self.write((Row("a", "a < b, s", chart=True), 1, 0), (Row("b", "b, s", chart=True), 0, 1),

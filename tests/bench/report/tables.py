@@ -1,35 +1,45 @@
 """Lays out results as Markdown tables, which are also printed to the terminal."""
 from collections.abc import Sequence
 
-from report.results import Estimate, Result, figure
+from report.results import Estimate, Result, figure, interval_name
 
 Table = list[list[str]]  # the first line has the headings
 ETCD = "etcd"
 
 
-def median(estimate: Estimate | None) -> str:
-    return figure(estimate.median) if estimate else "-"
+def median(estimate: Estimate | None, time_limit: float | None = None) -> str:
+    if not estimate:
+        return "-"
+    return f"over {time_limit:g}" if time_limit and estimate.median >= time_limit else figure(estimate.median)
+
+
+def sides(result: Result) -> list[str]:
+    return [median(side, result.row.time_limit) for side in (result.etcd, result.quorate)]
 
 
 def list_table(results: Sequence[Result], baseline: str) -> Table:
-    table = [["median", baseline, "Quorate", f"{baseline} / Quorate", "95 %", "target"]]
+    """Leaves out the columns that have no figure."""
+    name = interval_name(results)
+    table = [["measurement", baseline, "Quorate", f"{baseline} / Quorate", name or ""]]
     for result in results:
         ratio = f"**{median(result.ratio)} behind**" if result.behind else median(result.ratio)
-        interval = f"{figure(result.ratio.low)} - {figure(result.ratio.high)}" if result.ratio else ""
-        table.append([result.row.title, median(result.etcd), median(result.quorate), ratio, interval, result.verdict])
-    return table if baseline == ETCD else [line[:-1] for line in table]  # the targets are set against etcd
+        interval = f"{figure(result.ratio.low)} - {figure(result.ratio.high)}" if name and result.ratio else "-"
+        table.append([result.row.title, *sides(result), ratio, interval])
+    columns = [column for column in zip(*table) if set(column[1:]) != {"-"}]
+    return [list(line) for line in zip(*columns)]
 
 
 def grid_tables(results: Sequence[Result]) -> dict[str, Table]:
     """Returns tables by caption, for the rows that are cells."""
     cells: dict[str, dict[str, dict[str, str]]] = {}
+    headings = {result.row.cell[0]: result.row.heading for result in results if result.row.cell}
     for result in results:
         if result.row.cell:
             caption, column = result.row.cell
-            text = f"{median(result.etcd)} / {median(result.quorate)}"
+            text = " / ".join(sides(result))
             line = cells.setdefault(caption, {}).setdefault(result.row.title, {})
             line[column] = f"**{text}**" if result.behind else text
-    return {caption: [["case (usual size)", *next(iter(lines.values()))],
+    return {caption: [[headings[caption], *next(iter(lines.values()))],
                       *([title, *line.values()] for title, line in lines.items())]
             for caption, lines in cells.items()}
 
