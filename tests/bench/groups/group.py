@@ -15,6 +15,7 @@ class Row:
     id: str
     title: str
     compared: bool = True  # False for a figure that describes the run, and is neither better nor worse
+    saturated: bool = False  # a latency under a load that may leave etcd no idle CPU; hidden in comparisons with etcd
     time_limit: float | None = None  # a value that reaches it means that the step did not finish
     more_is_better: bool = False
     chart: bool = False
@@ -52,3 +53,6 @@ class Group:
     # Divides the work into parts. Both servers run one part before the next begins.
     split: Callable[[Namespace], Sequence[Namespace]] | None = None
     sized: bool = False  # the page has a section for each value of --gb
+
+    def shown_rows(self, args: Namespace) -> list[Row]:
+        return [row for row in self.rows(args) if not row.saturated or args.side or args.against]

@@ -1,7 +1,8 @@
-"""The groups with three members and mutual TLS, as Kubernetes runs them: kubernetes and idle."""
+"""The groups with three members and mutual TLS, as Kubernetes runs them: kubernetes, latency and idle."""
 import time
 from argparse import Namespace
 
+from machine_load import MachineLoad
 from members import Cluster, Failed, bench_start, killed_at_exit
 
 from groups.group import Group, Row, Run, Values
@@ -10,6 +11,8 @@ from groups.kube_client import KubeClient
 PROBE_PERIOD = 10  # seconds; the default of a pod's readiness probe
 IDLE_SECONDS = 2.5  # Quorate checkpoints its index 2 s after the last write
 START_SECONDS = 20  # a new member has background work for so long
+THIRD_OF_THE_RATES = {"--writes": 100, "--gets": 25, "--lists": 0.133, "--key-lists": 0.017}
+BUSY_PERCENT_MAX = 60  # latencies from a busier machine are not written to a page
 
 
 def kubernetes_rows(_: Namespace) -> list[Row]:
@@ -17,12 +20,12 @@ def kubernetes_rows(_: Namespace) -> list[Row]:
         Row("load_cpu", "load: CPU, s", chart=True),
         Row("steady_cpu", "steady mix: CPU, s", chart=True),
         Row("written", "steady mix: written to disk, MB", chart=True),
-        Row("write_p50", "write latency: p50, ms", chart=True),
-        Row("write_p99", "write latency: p99, ms", chart=True),
-        Row("write_max", "write latency: worst, ms"),
-        Row("compaction_max", "write latency: worst during the compaction, ms"),
-        Row("watch_p99", "watch lag: p99, ms", chart=True),
-        Row("get_p99", "get latency: p99, ms"),
+        Row("write_p50", "write latency: p50, ms", saturated=True),
+        Row("write_p99", "write latency: p99, ms", saturated=True),
+        Row("write_max", "write latency: worst, ms", saturated=True),
+        Row("compaction_max", "write latency: worst during the compaction, ms", saturated=True),
+        Row("watch_p99", "watch lag: p99, ms", saturated=True),
+        Row("get_p99", "get latency: p99, ms", saturated=True),
         Row("failed", "steady mix: failed requests"),
         Row("rss", "memory of a member, MiB", chart=True),
         Row("stored", "disk space of a member, MB"),
@@ -77,6 +80,41 @@ def kubernetes(run: Run) -> Values:
     return out
 
 
+def latency_rows(_: Namespace) -> list[Row]:
+    return [
+        *(Row(f"{kind}_p{percentile}", f"{title}: p{percentile}, ms")
+          for kind, title in (("write", "write latency"), ("get", "get latency"), ("watch", "watch lag"))
+          for percentile in (50, 99)),
+        Row("cores", "CPU use of the three members, cores"),
+        Row("busy", "CPU use of the machine: mean, %", compared=False),
+        Row("busiest", "CPU use of the machine: busiest second, %", compared=False),
+    ]
+
+
+def latency(run: Run) -> Values:
+    """Runs the mix without its compaction, during which three members would compete for the CPUs at any rate."""
+    args = run.args
+    seconds = args.seconds or max(1, 20 * args.scale)
+    with run.cluster(3, tls_only=True) as c:
+        client = KubeClient(run, c, {"--pods": max(100, int(10000 * args.scale)),
+                                     "--nodes": max(10, int(700 * args.scale)), **THIRD_OF_THE_RATES})
+        client.load()
+        time.sleep(min(seconds, IDLE_SECONDS))
+        c.settle(5)
+        with client.steady(seconds, "--compact-at", 2 * seconds) as process, MachineLoad() as load:
+            begin, cpu = time.monotonic(), c.cpu_us()
+            answer = client.results(process)
+            cores = (c.cpu_us() - cpu) / 1e6 / (time.monotonic() - begin)
+    if answer["errors"]:
+        raise Failed(f"{run.binary}: {answer['errors']} requests of the mix failed")
+    if args.page and load.mean_percent > BUSY_PERCENT_MAX:
+        raise Failed(f"the CPUs were {load.mean_percent:.0f}% busy with {run.side}, but the page allows"
+                     f" {BUSY_PERCENT_MAX}%; stop other programs, or lower the rate with --workload '--writes 50'")
+    out = {f"{kind}_p{percentile}": answer[f"{kind}P{percentile}Us"] / 1e3
+           for kind in ("write", "get", "watch") for percentile in (50, 99)}
+    return out | {"cores": cores, "busy": load.mean_percent, "busiest": load.busiest_second_percent}
+
+
 def idle_rows(_: Namespace) -> list[Row]:
     return [
         Row("cpu", "CPU of three members, millicores"),
@@ -103,4 +141,5 @@ def idle(run: Run) -> Values:
 
 
 KUBERNETES = Group("kubernetes", kubernetes_rows, kubernetes)
+LATENCY = Group("latency", latency_rows, latency)
 IDLE = Group("idle", idle_rows, idle)

@@ -13,7 +13,7 @@ from groups.group import Group, Row, Run, Values
 def requests_rows(_: Namespace) -> list[Row]:
     return [
         Row("put1", "put, 1 at once, to the leader: us of CPU"),
-        Row("put1_p50", "put, 1 at once: p50, us"),
+        Row("put1_p50", "put, 1 at once: p50, us", saturated=True),
         Row("put64", "put, 64 at once: us of CPU"),
         Row("put256", "put, 256 at once: us of CPU"),
         Row("get64", "linearizable get, 64 at once: us of CPU"),
@@ -53,9 +53,9 @@ def requests(run: Run) -> Values:
 def watch_rows(args: Namespace) -> list[Row]:
     return [
         Row("watch100", "100 streams, 1 watcher each: us of CPU per event"),
-        Row("watch100_p50", "100 x 1: delivery to all watchers, p50, us"),
+        Row("watch100_p50", "100 x 1: delivery to all watchers, p50, us", saturated=True),
         Row("watch500", f"20 streams, {args.watchers} watchers each: us of CPU per event"),
-        Row("watch500_p50", f"20 x {args.watchers}: delivery to all watchers, p50, us"),
+        Row("watch500_p50", f"20 x {args.watchers}: delivery to all watchers, p50, us", saturated=True),
     ]
 
 
@@ -137,12 +137,12 @@ def keys_rows(args: Namespace) -> list[Row]:
         Row("rss_load", "memory after the load, MiB"),
         Row("snapshot", "snapshot of all keys, s"),
         Row("snapshot_mb", "snapshot, MB/s (quorate / etcd)", more_is_better=True),
-        Row("quiet_p99", f"open loop of {args.rate:,} puts/s: p99, ms"),
-        Row("quiet_max", "open loop: worst pause, ms"),
-        Row("compact_p99", "the same during a compaction: p99, ms"),
-        Row("compact_max", "the same during a compaction: worst pause, ms"),
-        Row("during_p99", "the same during a snapshot: p99, ms"),
-        Row("during_max", "the same during a snapshot: worst pause, ms"),
+        Row("quiet_p99", f"open loop of {args.rate:,} puts/s: p99, ms", saturated=True),
+        Row("quiet_max", "open loop: worst pause, ms", saturated=True),
+        Row("compact_p99", "the same during a compaction: p99, ms", saturated=True),
+        Row("compact_max", "the same during a compaction: worst pause, ms", saturated=True),
+        Row("during_p99", "the same during a snapshot: p99, ms", saturated=True),
+        Row("during_max", "the same during a snapshot: worst pause, ms", saturated=True),
         Row("restart", "restart, until a linearizable read is answered, s"),
         Row("rss_restart", "memory after the restart, MiB"),
         Row("restart_killed", "restart after kill -9, a fifth of the keys changed since, s"),
