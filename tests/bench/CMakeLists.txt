@@ -4,6 +4,7 @@ quorate_program(quorate-bench
   SOURCES calls.cc connect.cc event_check.cc failover.cc fan_out.cc kube_list.cc kube_load.cc kube_objects.cc kube_steady.cc
     kube_watch.cc kube_workload.cc load.cc probes.cc quorate_bench.cc requests.cc watchers.cc
   USES base etcdclient io proto LINKS vendor::cli11 vendor::json)
+quorate_program(quorate-slow-file SOURCES pod/slow_file.cc)
 quorate_test(bench APART SOURCES event_check.cc event_check_test.cc kube_workload.cc kube_workload_test.cc latencies_test.cc
   USES base LABELS unit)
 

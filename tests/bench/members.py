@@ -3,6 +3,7 @@
 CPU time, memory and disk writes are the kernel's figures for each process. Every process started here is stopped
 by its pid.
 """
+import collections
 import contextlib
 import dataclasses
 import json
@@ -27,6 +28,10 @@ Answer = dict[str, Any]  # the JSON that quorate-bench prints
 
 
 class Failed(Exception):
+    pass
+
+
+class TimedOut(Failed):
     pass
 
 
@@ -142,6 +147,15 @@ class Member:
         # The clock that clock_getcpuclockid(3) returns. /proc/PID/stat counts only whole ticks of 10 ms.
         return time.clock_gettime_ns(~self.pid << 3 | 2) / 1e3
 
+    def cpu_us_by_thread(self) -> collections.Counter[str]:
+        """Adds up the threads that have the same name."""
+        threads: collections.Counter[str] = collections.Counter()
+        for task in pathlib.Path(f"/proc/{self.pid}/task").iterdir():
+            with contextlib.suppress(OSError):  # the thread has exited
+                name, _, fields = (task / "stat").read_text().partition("(")[2].rpartition(")")
+                threads[name] += sum(map(int, fields.split()[11:13])) * 10**6 // os.sysconf("SC_CLK_TCK")
+        return threads
+
     def peak_mib(self) -> float:
         return self.proc("status", "VmHWM") / 1024
 
@@ -165,6 +179,7 @@ class Cluster:
         self.created = members
         self.timeout = 60.0  # seconds for a member to become healthy
         self.user: str | None = None  # name:password for etcdctl
+        self.launcher: list[str] = []  # a command prefix that ends by executing the server
         folder.mkdir()
 
     def __enter__(self) -> Self:
@@ -211,7 +226,7 @@ class Cluster:
                   "--listen-peer-urls", f"{self.scheme}://{member.peer}", "--initial-cluster-state", state]
         with open(self.folder / f"{member.name}.log", "ab") as log:
             member.log_offset = log.tell()
-            member.process = subprocess.Popen([self.binary, *map(str, flags)], stdout=log, stderr=log,
+            member.process = subprocess.Popen([*self.launcher, self.binary, *map(str, flags)], stdout=log, stderr=log,
                                               stdin=subprocess.DEVNULL)
 
     def start_all(self) -> None:
@@ -239,7 +254,9 @@ class Cluster:
                 return
             time.sleep(max(0.003, (time.monotonic() - begin) / 100))
         tail = (self.folder / f"{member.name}.log").read_text(errors="replace").splitlines()[-3:]
-        raise Failed(f"{self.binary}: member {member.name} is not healthy:\n" + "\n".join(tail))
+        if member.process and (code := member.process.poll()) is not None:
+            raise Failed(f"{self.binary}: member {member.name} exited with code {code}:\n" + "\n".join(tail))
+        raise TimedOut(f"{self.binary}: member {member.name} is not healthy:\n" + "\n".join(tail))
 
     def restart(self, member: Member, state: str = "new") -> float:
         """Returns the seconds from process start to the first response."""
@@ -388,7 +405,7 @@ def bench_end(process: Process, may_fail: bool = False, timeout: float = 600) ->
         try:
             out, err = process.communicate(timeout=timeout)
         except subprocess.TimeoutExpired:
-            raise Failed(f"{command}: timed out after {timeout:.0f} s") from None
+            raise TimedOut(f"{command}: timed out after {timeout:.0f} s") from None
     if process.returncode != 0:
         raise Failed(f"{command}: {err.decode().strip()}")
     answer: Answer = json.loads(out)

@@ -63,6 +63,7 @@ quorate_slow_test(bench.long_archive QUORATE_ARCHIVE_SECONDS=86400 $<TARGET_FILE
 quorate_slow_test(bench.large_backup tests/bench/large-backup --gib 2)
 quorate_slow_test(bench.many_clients tests/bench/many_clients)
 quorate_slow_test(bench.compare_all tests/bench/compare --pairs 1 --seconds 10 --gb 0.1)
+quorate_slow_test(bench.pod tests/bench/compare --only pod --quick)
 quorate_slow_test(bench.apiserver tests/bench/compare --only apiserver --pairs 1)
 quorate_slow_test(bench.apply $<TARGET_FILE:apply_bench>)
 quorate_slow_test(bench.rpc_echo $<TARGET_FILE:rpc_echo_bench>)

@@ -12,17 +12,17 @@ PHASE_SECONDS_MAX = 4 * 3600  # enough to load 30 GB
 
 
 class KubeClient:
-    def __init__(self, run: Run, cluster: Cluster, workload: dict[str, object]) -> None:
+    def __init__(self, run: Run, cluster: Cluster, workload: dict[str, object], keeps_revisions: bool = True) -> None:
         """The workload maps flags of quorate-bench to their values; --workload overrides them."""
         self.run, self.cluster = run, cluster
         self.workload = workload | run.args.workload
+        self.state = ["--state", cluster.folder / "objects"] if keeps_revisions else []
 
     def start(self, command: str, *flags: object, clients: Sequence[str] = ()) -> Process:
         clients = clients or self.cluster.clients
         workload = [word for flag in self.workload.items() if flag[0] not in flags for word in flag]
         return members.bench_start(self.run.args, clients, command, *self.cluster.client_flags(),
-                                   "--conns", len(clients), "--state", self.cluster.folder / "objects",
-                                   *workload, *flags)
+                                   "--conns", len(clients), *self.state, *workload, *flags)
 
     def announce(self, phase: str) -> None:
         """Prints the phase with the pids, for attaching a profiler."""
