@@ -90,7 +90,7 @@ def probe_volume(volume: Volume) -> Values:
 
 
 def cold_start(c: Cluster) -> float:
-    c.timeout = c.args.start_limit
+    c.timeout = float(c.args.start_limit)
     try:
         return c.restart(c.members[0])
     except TimedOut:
@@ -105,7 +105,7 @@ def put_values(answer: Answer) -> Values:
 
 
 def list_beside_puts(client: KubeClient, volume: Volume) -> Values:
-    """A list that reaches the time limit has no totals, because they would be those of a part."""
+    """The totals of a list that reaches the time limit stay out of the table."""
     member, limit = client.cluster.members[0], client.run.args.list_limit
     with client.steady(PHASE_SECONDS_MAX, *PUTS) as puts:
         cpu, threads, (reads, read_bytes) = member.cpu_us(), member.cpu_us_by_thread(), volume.reads()
@@ -113,9 +113,9 @@ def list_beside_puts(client: KubeClient, volume: Volume) -> Values:
         with MachineLoad() as load, contextlib.suppress(TimedOut):
             out["seconds"] = bench_end(client.start("kube-list", "--page", PAGE), timeout=limit)["seconds"]
         cpu, threads = member.cpu_us() - cpu, member.cpu_us_by_thread() - threads
-        if out["seconds"] < limit:
-            out |= {"cpu": cpu / 1e6, "reads": volume.reads()[0] - reads,
-                    "read_mb": (volume.reads()[1] - read_bytes) / 1e6}
+        totals = {"cpu": cpu / 1e6, "reads": volume.reads()[0] - reads,
+                  "read_mb": (volume.reads()[1] - read_bytes) / 1e6}
+        out |= totals if out["seconds"] < limit else {"unfinished": totals}
         puts.send_signal(signal.SIGINT)
         answer = client.results(puts)
     if not client.run.is_etcd:
