@@ -188,6 +188,7 @@ nav:
       - internals/consistency-checks.md
       - internals/raft.md
       - internals/benchmarks.md
+      - internals/benchmark-details.md
       - Partial failures: internals/partial-failures.md
       - internals/performance-decisions.md
       - internals/glossary.md

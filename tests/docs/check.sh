@@ -12,7 +12,7 @@
 #   places    the functions of the code map are in the files named before them; C++ names in docs/internals exist
 #   points    docs/internals/raft.md names code and tests for each of its 80 points, and all of them exist
 #   commands  the commands marked "check: help" exist and accept --help
-#   figures   tests/bench/compare accepts the commands of benchmarks.md, and the page has every row that they measure
+#   figures   tests/bench/compare accepts the commands of the benchmark pages, which have every row that they measure
 #   manifests the custom resources in the pages have all required fields, and only fields and values of their CRD
 #   width     lines of hand-written pages fit into 120 columns
 #   try       the commands marked "check: try" in docs/standalone run, on free ports, and read back what they wrote
@@ -252,15 +252,15 @@ commands() {
 }
 
 figures() {
-  local page=docs/internals/benchmarks.md line title count=0
-  while read -r line; do
+  local page line title count=0
+  while IFS=: read -r page line; do
     count=$((count + 1))
     # shellcheck disable=SC2086
     while read -r title; do
-      grep -qF -- "| $title |" $page || complain "$page has no row '$title', which '$line' measures"
+      grep -qF -- "| $title |" "$page" || complain "$page has no row '$title', which '$line' measures"
     done < <($line --list || complain "$page: $line is not a command")
-  done < <(grep -E '^tests/bench/compare ' $page)
-  ((count >= 4)) || complain "only $count commands were found in $page; is this check blind?"
+  done < <(grep -HE '^tests/bench/compare ' docs/internals/benchmark*.md)
+  ((count >= 4)) || complain "only $count commands were found in the benchmark pages; is this check blind?"
 }
 
 manifests() {

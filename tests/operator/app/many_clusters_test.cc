@@ -3,7 +3,7 @@
 // One cluster is formed, and the others are copies of it, each with a schedule's label and old
 // backups. A second operator then finds them all. The processor time is that of the operator alone,
 // without the simulated API server and etcd. QUORATE_CLUSTERS=1000 prints the figures of
-// docs/internals/benchmarks.md.
+// docs/internals/benchmark-details.md.
 #include <gtest/gtest.h>
 #include <malloc.h>
 
