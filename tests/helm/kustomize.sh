@@ -12,6 +12,11 @@ fail() { printf 'kustomize: %s\n' "$*" >&2; exit 1; }
 "$KUBECTL" kustomize "$ROOT/deploy/examples/kustomize" >"$WORK/example" || fail "the example does not build"
 grep -q 'name: prod-demo$' "$WORK/example" || fail "the example has no prefix"
 
+"$KUBECTL" kustomize "$ROOT/deploy/examples/gitops/orders" >"$WORK/orders" || fail "the GitOps example does not build"
+for line in 'kind: Namespace' '  name: db' '    kustomize.toolkit.fluxcd.io/prune: disabled'; do
+  grep -qx "$line" "$WORK/orders" || fail "the GitOps example does not create and keep its namespace"
+done
+
 # An overlay that uses every kind of reference.
 cp "$ROOT/deploy/examples/kustomize/references.yaml" "$WORK/"
 cat >"$WORK/kustomization.yaml" <<YAML

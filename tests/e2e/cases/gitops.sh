@@ -28,7 +28,7 @@ wait_for "the watch has started" 20 grep -x ready "$VERDICTS"
 start_minio
 
 tell "--- create"
-K kustomize "$EXAMPLE/orders" | jq --yaml-input --slurp . >"$GIT"
+K kustomize "$EXAMPLE/orders" | jq --yaml-input --slurp 'map(select(.kind != "Namespace"))' >"$GIT"
 commit 'one("EtcdCluster"; "orders") |= (.spec.replicas = 1 | .metadata.labels.stage = "test")
   | one("EtcdBackupStore"; "offsite").spec.s3 = {bucket: "'$BUCKET'", endpoint: "http://'"$S3_HOST"':9000", credentialsSecretRef: {name: "s3-credentials"}}
   | . + [new("EtcdFleet"; "test"; {selector: {matchLabels: {stage: "test"}}})]'

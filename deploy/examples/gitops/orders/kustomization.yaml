@@ -4,6 +4,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: db
 resources:
+  - namespace.yaml
   - cluster.yaml
   - access.yaml
   - backups.yaml
