@@ -5,6 +5,7 @@
 #
 #   crds/*.yaml                -> helm/quorate-operator/files/crds/    (Helm cannot package files outside the chart)
 #   crds/*.yaml                -> docs/reference/crds/                 (the field reference)
+#   crds/*.yaml, helm/schema   -> helm/quorate-cluster/                (values.schema.json, files/conversions.json)
 #   helm/quorate-operator      -> deploy/manifests/operator.yaml       (for kubectl apply -k)
 #
 # --check changes nothing; it prints the differences and exits with 1 if a file is out of date. A test runs it.
@@ -24,11 +25,11 @@ render_crds() {  # render_crds FOLDER
   } >"$1/kustomization.yaml"
 }
 
-render_reference() {  # render_reference FOLDER
+run_python() {
   local python
   for python in /usr/bin/python3 python3; do
     "$python" -c 'import yaml' 2>/dev/null || continue
-    PYTHONPATH=$ROOT/crds "$python" -B -m crdgen reference "$1"
+    PYTHONPATH=$ROOT/crds "$python" -B "$@"
     return
   done
   die "PyYAML is missing; install it with: deploy/packages.sh build"
@@ -54,18 +55,22 @@ main() {
   trap "rm -rf '$fresh'" EXIT
   mkdir "$fresh/crds"
   render_crds "$fresh/crds"
-  render_reference "$fresh/reference"
+  run_python -m crdgen reference "$fresh/reference"
+  run_python "$ROOT/helm/schema/generate.py" "$fresh/quorate-cluster"
   render_operator >"$fresh/operator.yaml"
   if [ "${1:-}" = --check ]; then
     diff -ru "$CHART/files/crds" "$fresh/crds" || stale=yes
     diff -ru "$ROOT/docs/reference/crds" "$fresh/reference" || stale=yes
     diff -u "$ROOT/deploy/manifests/operator.yaml" "$fresh/operator.yaml" || stale=yes
+    diff -u {"$ROOT/helm","$fresh"}/quorate-cluster/values.schema.json || stale=yes
+    diff -ru {"$ROOT/helm","$fresh"}/quorate-cluster/files || stale=yes
     [ -z "$stale" ] || die "the files above are out of date; run deploy/sync.sh and commit the result"
     return 0
   fi
   mkdir -p "$CHART/files" "$ROOT/deploy/manifests" "$ROOT/docs/reference"
   rm -rf "$CHART/files/crds" "$ROOT/docs/reference/crds"
   mv "$fresh/reference" "$ROOT/docs/reference/crds"
+  cp -r "$fresh/quorate-cluster" "$ROOT/helm/"
   mv "$fresh/crds" "$CHART/files/crds"
   mv "$fresh/operator.yaml" "$ROOT/deploy/manifests/operator.yaml"
 }

@@ -10,6 +10,7 @@ package_charts() {
     grep -qx "version: $VERSION" "$ROOT/helm/$chart/Chart.yaml" || die "helm/$chart/Chart.yaml does not have version $VERSION"
     cp -r "$ROOT/helm/$chart" "$WORK/"
     sed -i "s|repository: quorate.dev/quorate$|repository: $IMAGE|" "$WORK/$chart/values.yaml"
+    sed -i "s|}}quorate.dev/quorate{{|}}$IMAGE{{|" "$WORK/$chart/templates/_helpers.tpl"
     [ -z "$PROJECT_URL" ] || sed -i "s|docsURL: docs$|docsURL: $PROJECT_URL/blob/v$VERSION/docs|" "$WORK/$chart/values.yaml"
     quietly "packaging $chart" "$PARTS/helm" package "$WORK/$chart" --destination "$OUT"
   done

@@ -40,7 +40,14 @@ def type_of(schema: dict[str, Any], path: list[str]) -> str:
         node = node.get("properties", {}).get(key, {})
         if "$ref" in node:
             node = schema["definitions"][node["$ref"].rpartition("/")[2]]
-    return code_list(node["enum"]) if "enum" in node else str(node.get("type", ""))
+    # The cluster chart also accepts null and other spellings. They come after the usual ones.
+    if "enum" in node:
+        spellings: dict[str, str] = {}
+        for value in filter(None, node["enum"]):
+            spellings.setdefault(value.lower(), value)
+        return code_list(list(spellings.values()))
+    types = node.get("type", "")
+    return str(types[0] if isinstance(types, list) else types)
 
 
 def values_page(chart: Path, title: str, see_also: str) -> str:

@@ -50,13 +50,19 @@ backup:
   # or snapshot file to create the cluster from, without the writes archived after it.
   restoreFrom: ""
 
-# Any other fields of the EtcdCluster's spec. They take precedence over the values above.
+# Any other fields of the EtcdCluster's spec. They take precedence over the values above, and null unsets one.
 spec: {}
 # Additional labels of all objects of the release.
 commonLabels: {}
 # Additional annotations of all objects of the release.
 commonAnnotations: {}
+# Whether global.imageRegistry, global.imagePullSecrets and global.storageClass apply. By default they do if Helm can
+# see that the cluster is new or uses them already. With helm template or Argo CD it cannot, so set true.
+useGlobal: null
 
 test:
-  # The image repository of the pod that helm test runs.
-  repository: quorate.dev/quorate
+  # The image repository of the pod that helm test runs. If it is empty, the pod uses spec.image, or else the image
+  # that was released with the chart.
+  repository: ""
+  # The pod's resource requests and limits. If it is empty, both are 100m of CPU and 128Mi of memory.
+  resources: {}

@@ -41,10 +41,17 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
   for chart in "$CHART" "$ROOT/helm/quorate-operator"; do
     "$HELM" lint "$chart" --strict --kube-version 1.30.0 >"$WORK/out" || fail "$(cat "$WORK/out")"
     render x "$chart" >"$WORK/${chart##*/}.${HELM##*/}"
+    # Flux appends the digest of an OCI chart to its version.
+    "$HELM" package "$chart" --version 1.0.0+0123456789ab --destination "$WORK" >/dev/null
+    expect "the chart's label" "${chart##*/}-1.0.0_0123456789ab" \
+      "$(render x "$WORK/${chart##*/}"-1.0.0+*.tgz | query '.metadata.labels["helm.sh/chart"] // empty' | sort -u)"
   done
+  KUBECACHEDIR=$WORK/cache "$ROOT/tests/helm/cluster_values.py" "$HELM"
   names() { query 'select(.kind == "EtcdCluster").metadata.name' | sort | paste -sd' '; }
   expect "the name" orders "$(render orders "$CHART" | names)"
   expect "the names in a parent chart" "a-etcd a-events" "$(render a "$WORK/shop" --set global.team=x | names)"
+  expect "empty sections in a parent chart" "$(render a "$WORK/shop")" \
+    "$(render a "$WORK/shop" -f - <<<'etcd: {storage: null, backup: null, spec: null, users: {app: null}}')"
   expect "a disabled subchart" a-events "$(render a "$WORK/shop" --set etcd.enabled=false | names)"
 
   render orders "$CHART" -f "$WORK/values.yaml" >"$WORK/all.yaml"

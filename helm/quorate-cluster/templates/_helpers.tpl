@@ -13,7 +13,7 @@
 
 {{- /* The EtcdBackupStore that the cluster uses; empty without backups. */}}
 {{- define "quorate-cluster.store" -}}
-{{- with .Values.backup }}
+{{- with (include "quorate-cluster.values" . | fromJson).backup }}
 {{- if and .store .existingStore }}
 {{- fail "backup.store and backup.existingStore are mutually exclusive; remove one" }}
 {{- else if .store }}
@@ -26,17 +26,35 @@
 {{- end }}
 {{- end }}
 
-{{- /* An object's metadata. The argument is a list of the chart's context and the object's name. */}}
+{{- /*
+Helm would adopt an object that is being deleted, report success, and then lose it. An upgrade is allowed, because it
+can correct what blocks the deletion. The argument is that of quorate-cluster.metadata.
+*/}}
+{{- define "quorate-cluster.failIfDeleting" -}}
+{{- $chart := index . 0 }}
+{{- $kind := index . 1 }}
+{{- $name := index . 2 }}
+{{- if and $chart.Release.IsInstall (hasPrefix "Etcd" $kind) ($chart.Capabilities.APIVersions.Has "quorate.dev/v1alpha1") }}
+{{- if lookup "quorate.dev/v1alpha1" $kind $chart.Release.Namespace $name | dig "metadata" "deletionTimestamp" "" }}
+{{- fail (printf "%s %s is still being deleted; wait for that and install again: kubectl -n %s wait %s/%s --for=delete --timeout=10m"
+      $kind $name $chart.Release.Namespace (lower $kind) $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* An object's metadata. The argument is a list of the chart's context, the object's kind and its name. */}}
 {{- define "quorate-cluster.metadata" -}}
-{{- $chart := index . 0 -}}
-name: {{ index . 1 | quote }}
+{{- $chart := index . 0 }}
+{{- $values := include "quorate-cluster.values" $chart | fromJson }}
+{{- include "quorate-cluster.failIfDeleting" . -}}
+name: {{ index . 2 | quote }}
 namespace: {{ $chart.Release.Namespace | quote }}
 labels:
   {{- $own := dict "app.kubernetes.io/name" $chart.Chart.Name "app.kubernetes.io/instance" $chart.Release.Name
         "app.kubernetes.io/managed-by" $chart.Release.Service
-        "helm.sh/chart" (printf "%s-%s" $chart.Chart.Name $chart.Chart.Version | replace "+" "_") }}
-  {{- merge $own $chart.Values.commonLabels | toYaml | nindent 2 }}
-{{- with $chart.Values.commonAnnotations }}
+        "helm.sh/chart" (printf "%s-%s" $chart.Chart.Name $chart.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_.") }}
+  {{- merge $own $values.commonLabels | toYaml | nindent 2 }}
+{{- with $values.commonAnnotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -44,24 +62,54 @@ annotations:
 
 {{- /* The EtcdCluster's spec, as YAML. */}}
 {{- define "quorate-cluster.spec" -}}
+{{- $values := include "quorate-cluster.values" . | fromJson }}
 {{- $store := include "quorate-cluster.store" . }}
-{{- $storage := dict "size" .Values.storage.size }}
-{{- with .Values.storage.storageClassName }}{{ $_ := set $storage "storageClassName" . }}{{ end }}
-{{- $auth := dict "enabled" .Values.auth.enabled }}
-{{- if eq .Values.auth.clientCertificate "Optional" }}{{ $_ := set $auth "clientCertificate" "Optional" }}{{ end }}
-{{- $spec := dict "replicas" .Values.replicas "version" (default .Chart.AppVersion .Values.version) "storage" $storage "auth" $auth }}
-{{- with .Values.resources }}{{ $_ := set $spec "resources" (deepCopy .) }}{{ end }}
-{{- with .Values.tls }}{{ $_ := set $spec "tls" (deepCopy .) }}{{ end }}
-{{- if .Values.backup.archive }}{{ $_ := set $spec "archive" (dict "storeRef" (dict "name" $store)) }}{{ end }}
-{{- if or .Values.backup.restoreNewest .Values.backup.restoreFrom }}
+{{- $storage := pick $values.storage "size" }}
+{{- with $values.storage.storageClassName }}{{ $_ := set $storage "storageClassName" . }}{{ end }}
+{{- $auth := pick $values.auth "enabled" }}
+{{- if eq (toString $values.auth.clientCertificate) "Optional" }}{{ $_ := set $auth "clientCertificate" "Optional" }}{{ end }}
+{{- $spec := dict "version" (default .Chart.AppVersion $values.version) "storage" $storage "auth" $auth }}
+{{- if hasKey $values "replicas" }}{{ $_ := set $spec "replicas" $values.replicas }}{{ end }}
+{{- with $values.resources }}{{ $_ := set $spec "resources" . }}{{ end }}
+{{- with $values.tls }}{{ $_ := set $spec "tls" . }}{{ end }}
+{{- if $values.backup.archive }}{{ $_ := set $spec "archive" (dict "storeRef" (dict "name" $store)) }}{{ end }}
+{{- if or $values.backup.restoreNewest $values.backup.restoreFrom }}
 {{- $folder := printf "%s/%s" .Release.Namespace (include "quorate-cluster.name" .) }}
-{{- $restore := dict "storeRef" (dict "name" $store) "path" (default $folder .Values.backup.restoreFrom) }}
-{{- if .Values.backup.restoreNewest }}{{ $_ := set $restore "newest" true }}{{ end }}
+{{- $restore := dict "storeRef" (dict "name" $store) "path" (default $folder $values.backup.restoreFrom) }}
+{{- if $values.backup.restoreNewest }}{{ $_ := set $restore "newest" true }}{{ end }}
 {{- $_ := set $spec "bootstrap" (dict "restore" $restore) }}
 {{- end }}
-{{- $spec = mergeOverwrite $spec (deepCopy .Values.spec) }}
+{{- /* A null in spec removes what another value has set, so spec is merged before it is converted. */}}
+{{- $spec = mergeOverwrite $spec (default dict .Values.spec | toJson | fromJson) }}
+{{- include "quorate-cluster.convert" (dict "value" $spec "path" ".spec" "conversions" (.Files.Get "files/conversions.json" | fromJson)) }}
+{{- if not $spec.auth }}{{ $_ := set $spec "auth" $auth }}{{ end }}
+{{- if not (include "quorate-cluster.ignoresGlobal" .) }}
+{{- $spec = mergeOverwrite (include "quorate-cluster.globalSpec" . | fromJson) $spec }}
+{{- end }}
 {{- if and (eq ($spec.auth.clientCertificate | toString) "Optional") (not $spec.auth.enabled) }}
 {{- fail "auth.clientCertificate Optional needs auth.enabled; enable it, or set clientCertificate to Required" }}
 {{- end }}
 {{- toYaml $spec }}
+{{- end }}
+
+{{- /* The repository of this chart's image. deploy/release.sh replaces it. */}}
+{{- define "quorate-cluster.repository" }}quorate.dev/quorate{{ end }}
+
+{{- /* The image of the test pod. etcd's own image does not suit it, because that runs as root. */}}
+{{- define "quorate-cluster.testImage" -}}
+{{- $values := include "quorate-cluster.values" . | fromJson }}
+{{- $spec := include "quorate-cluster.spec" . | fromYaml }}
+{{- $image := eq (toString $spec.server) "Etcd" | ternary dict (default dict $spec.image) }}
+{{- $repository := include "quorate-cluster.repository" . }}
+{{- if $values.test.repository }}
+  {{- $values.test.repository }}:{{ .Chart.AppVersion }}
+{{- else if and $image.repository $image.digest }}
+  {{- $image.repository }}@{{ $image.digest }}
+{{- else if $image.repository }}
+  {{- $image.repository }}:{{ default $spec.version $image.tag }}
+{{- else if and $values.global.imageRegistry (not (include "quorate-cluster.ignoresGlobal" .)) }}
+  {{- include "quorate-cluster.inRegistry" (list $values.global.imageRegistry $repository) }}:{{ .Chart.AppVersion }}
+{{- else }}
+  {{- $repository }}:{{ .Chart.AppVersion }}
+{{- end }}
 {{- end }}

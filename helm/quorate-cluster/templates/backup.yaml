@@ -1,11 +1,12 @@
+{{- $values := include "quorate-cluster.values" . | fromJson }}
 {{- $cluster := include "quorate-cluster.name" . }}
 {{- $store := include "quorate-cluster.store" . }}
-{{- with .Values.backup }}
+{{- with $values.backup }}
 {{- if .store }}
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackupStore
 metadata:
-  {{- include "quorate-cluster.metadata" (list $ $store) | nindent 2 }}
+  {{- include "quorate-cluster.metadata" (list $ "EtcdBackupStore" $store) | nindent 2 }}
 spec:
   {{- toYaml .store | nindent 2 }}
 {{- end }}
@@ -14,13 +15,15 @@ spec:
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:
-  {{- include "quorate-cluster.metadata" (list $ $cluster) | nindent 2 }}
+  {{- include "quorate-cluster.metadata" (list $ "EtcdBackupSchedule" $cluster) | nindent 2 }}
 spec:
   clusterRef: {name: {{ quote $cluster }}}
   storeRef: {name: {{ quote $store }}}
   schedule: {{ quote .schedule }}
-  timeZone: {{ quote .timeZone }}
-  verification: {mode: {{ .verification }}}
+  {{- with .timeZone }}
+  timeZone: {{ quote . }}
+  {{- end }}
+  verification: { {{- with .verification }}mode: {{ . }}{{ end -}} }
   retention:
     {{- default (dict "daily" 7 "weekly" 4) .retention | toYaml | nindent 4 }}
 {{- end }}

@@ -1,6 +1,12 @@
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  {{- include "quorate-cluster.metadata" (list . (include "quorate-cluster.name" .)) | nindent 2 }}
+  {{- $metadata := include "quorate-cluster.metadata" (list . "EtcdCluster" (include "quorate-cluster.name" .)) | fromYaml }}
+  {{- if include "quorate-cluster.ignoresGlobal" . }}
+  # The global values are ignored. Set useGlobal=true to apply them.
+  {{- else }}
+  {{- $metadata = merge (dict "annotations" (dict "helm.quorate.dev/use-global" "true")) $metadata }}
+  {{- end }}
+  {{- toYaml $metadata | nindent 2 }}
 spec:
   {{- include "quorate-cluster.spec" . | nindent 2 }}

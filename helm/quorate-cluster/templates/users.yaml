@@ -1,8 +1,9 @@
+{{- $values := include "quorate-cluster.values" . | fromJson }}
 {{- $cluster := include "quorate-cluster.name" . }}
-{{- if and .Values.users (eq (include "quorate-cluster.spec" . | fromYaml | dig "tls" "mode" "") "None") }}
+{{- if and $values.users (eq (include "quorate-cluster.spec" . | fromYaml | dig "tls" "mode" "") "None") }}
 {{- fail "users need TLS, because passwords would otherwise be sent in plaintext; remove tls.mode None" }}
 {{- end }}
-{{- range $user, $settings := .Values.users }}
+{{- range $user, $settings := $values.users }}
 {{- if has $user (list "root" "application") }}
 {{- fail (printf "the user name %s is reserved; choose another one" $user) }}
 {{- end }}
@@ -15,7 +16,7 @@
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdRole
 metadata:
-  {{- include "quorate-cluster.metadata" (list $ $name) | nindent 2 }}
+  {{- include "quorate-cluster.metadata" (list $ "EtcdRole" $name) | nindent 2 }}
 spec:
   clusterRef: {name: {{ quote $cluster }}}
   permissions:
@@ -30,7 +31,7 @@ spec:
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdUser
 metadata:
-  {{- include "quorate-cluster.metadata" (list $ $name) | nindent 2 }}
+  {{- include "quorate-cluster.metadata" (list $ "EtcdUser" $name) | nindent 2 }}
 spec:
   clusterRef: {name: {{ quote $cluster }}}
   name: {{ quote $user }}

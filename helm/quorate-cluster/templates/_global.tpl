@@ -1,0 +1,47 @@
+{{- /* The fields of the spec that a parent chart's global values set, as JSON. */}}
+{{- define "quorate-cluster.globalSpec" -}}
+{{- $values := include "quorate-cluster.values" . | fromJson }}
+{{- $spec := dict }}
+{{- $image := dict }}
+{{- with $values.global.imageRegistry }}
+  {{- $repository := eq (toString $values.spec.server) "Etcd" | ternary "quay.io/coreos/etcd" (include "quorate-cluster.repository" $) }}
+  {{- $_ := set $image "repository" (include "quorate-cluster.inRegistry" (list . $repository)) }}
+{{- end }}
+{{- if kindIs "slice" $values.global.imagePullSecrets }}
+  {{- range $values.global.imagePullSecrets }}
+    {{- $secret := kindIs "map" . | ternary . (dict "name" .) }}
+    {{- $_ := set $image "pullSecrets" (append (default list $image.pullSecrets) $secret | uniq) }}
+  {{- end }}
+{{- end }}
+{{- with $image }}{{ $_ := set $spec "image" . }}{{ end }}
+{{- with $values.global.storageClass | default $values.global.defaultStorageClass }}
+  {{- /* In Bitnami's charts, "-" stands for no class. */}}
+  {{- $_ := set $spec "storage" (dict "storageClassName" (toString . | trimPrefix "-")) }}
+{{- end }}
+{{- toJson $spec }}
+{{- end }}
+
+{{- /* A repository in another registry. The argument is a list of the registry and the repository. */}}
+{{- define "quorate-cluster.inRegistry" -}}
+{{- first . | toString | trimSuffix "/" }}/{{ last . | splitList "/" | rest | join "/" }}
+{{- end }}
+
+{{- /*
+Non-empty if there are global values that do not apply. A cluster from chart 0.3 runs without them, and applying them
+would restart its members and replace its volumes. So by default they apply only if the API server shows that the cluster
+is new or uses them already.
+*/}}
+{{- define "quorate-cluster.ignoresGlobal" -}}
+{{- if include "quorate-cluster.globalSpec" . | fromJson }}
+  {{- $use := .Values.useGlobal }}
+  {{- if and (kindIs "invalid" $use) (.Capabilities.APIVersions.Has "quorate.dev/v1alpha1") }}
+    {{- with lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace (include "quorate-cluster.name" .) }}
+      {{- $use = dig "metadata" "annotations" "helm.quorate.dev/use-global" "" . }}
+    {{- else }}
+      {{- /* Without an API server, not even an empty list is found. */}}
+      {{- $use = lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace "" }}
+    {{- end }}
+  {{- end }}
+  {{- if not $use }}yes{{ end }}
+{{- end }}
+{{- end }}

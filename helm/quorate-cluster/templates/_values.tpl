@@ -1,0 +1,48 @@
+{{- /* The values as JSON, without nulls and spelled as the CRDs require. Templates read these instead of .Values. */}}
+{{- define "quorate-cluster.values" -}}
+{{- $root := dict "value" (toJson .Values | fromJson) "path" "" "conversions" (.Files.Get "files/conversions.json" | fromJson) }}
+{{- include "quorate-cluster.convert" $root }}
+{{- /* Helm drops a section that the user left empty, together with its defaults. */}}
+{{- $defaults := dict "storage" (dict "size" "8Gi") "auth" (dict "enabled" false) }}
+{{- range list "global" "storage" "auth" "backup" "spec" "commonLabels" "test" }}
+  {{- if not (hasKey $root.value .) }}{{ $_ := set $root.value . (get $defaults . | default dict) }}{{ end }}
+{{- end }}
+{{- toJson $root.value }}
+{{- end }}
+
+{{- /* Converts .value, whose path is .path, in place. helm/schema/generate.py defines the conversions. */}}
+{{- define "quorate-cluster.convert" -}}
+{{- $conversion := get .conversions .path }}
+{{- $element := printf "%s.*" .path }}
+{{- if kindIs "map" $conversion }}
+  {{- $_ := set . "value" (get $conversion (toString .value) | default .value) }}
+{{- else if eq $conversion "verbatim" }}
+{{- else if kindIs "map" .value }}
+  {{- range $key, $value := .value }}
+    {{- if kindIs "invalid" $value }}
+      {{- $_ := unset $.value $key }}
+    {{- else }}
+      {{- $path := hasKey $.conversions $element | ternary $element (printf "%s.%s" $.path $key) }}
+      {{- $child := dict "value" $value "path" $path "conversions" $.conversions }}
+      {{- include "quorate-cluster.convert" $child }}
+      {{- $_ := set $.value $key $child.value }}
+    {{- end }}
+  {{- end }}
+{{- else if kindIs "slice" .value }}
+  {{- $items := list }}
+  {{- range .value }}
+    {{- $child := dict "value" . "path" $element "conversions" $.conversions }}
+    {{- include "quorate-cluster.convert" $child }}
+    {{- $items = append $items $child.value }}
+  {{- end }}
+  {{- $_ := set . "value" $items }}
+{{- else if eq $conversion "reference" }}
+  {{- $_ := set . "value" (dict "name" .value) }}
+{{- else if not (kindIs "string" .value) }}
+  {{- /* toString would print a large number with an exponent. */}}
+  {{- $text := toJson .value }}
+  {{- if or (eq $conversion "string") (and (eq $conversion "quantity") (contains "." $text)) }}
+    {{- $_ := set . "value" $text }}
+  {{- end }}
+{{- end }}
+{{- end }}
