@@ -16,20 +16,7 @@ defaults:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    container:
-      image: golang:1.26-bookworm
-      options: --privileged --volume /var/lib/quorate-local
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: {node-version: 20, package-manager-cache: false}
-      - name: Run the tests
-        run: |
-          git config --global --add safe.directory "$PWD"
-          git fetch --quiet --unshallow
-          tests/run.sh
+    uses: ./.github/workflows/test.yaml
 
   release:
     needs: test
@@ -45,9 +32,9 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: {node-version: 20, package-manager-cache: false}
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444  # v5.0.0
+        with: {node-version: 24, package-manager-cache: false}
       - name: Check that the tag is the version
         run: grep -F "project(quorate VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       - name: Log in to the registry

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# actionlint checks the GitHub Actions workflow, and the scripts that it calls exist. release.sh rejects bad arguments at once.
+# actionlint checks the GitHub Actions workflows, and the scripts that they call exist. release.sh rejects bad arguments at once.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -12,6 +12,8 @@ rejects() {  # rejects PATTERN ARGUMENT...
 }
 
 "$(deploy/local/parts.sh actionlint)/actionlint" .github/workflows/*.yaml
+grep -q '^  pull_request:' .github/workflows/*.yaml || fail "no workflow checks pull requests"
+if grep 'uses:' .github/workflows/*.yaml | grep -vE 'uses: \./|@[0-9a-f]{40} '; then fail "pin these actions to a commit"; fi
 while read -r script; do
   [ -x "$script" ] || fail "$script does not exist"
 done < <(grep -ohE '\b(deploy|tests)/[a-z0-9/]+\.sh' .github/workflows/*.yaml)
