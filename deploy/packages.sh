@@ -89,12 +89,12 @@ main() {
     local -n list=PACKAGES_$group
     entries+=("${list[@]}")
   done
-  command -v dpkg-query >/dev/null || die "this needs Debian 12 (bookworm); on other systems, install these manually: ${entries[*]%%=*}"
+  command -v dpkg-query >/dev/null || die "this needs Debian 12 (bookworm); on other systems, see \"On a laptop\" in README.md"
   local wanted=()
   mapfile -t wanted < <(missing "${entries[@]}" | sort -u)
   [ ${#wanted[@]} -gt 0 ] || { printf 'packages: all installed\n'; return 0; }
   [ -z "$check" ] || die "missing: ${wanted[*]}"
-  grep -qs '^VERSION_ID="12"' /etc/os-release || die "this needs Debian 12 (bookworm); on other systems, install these manually: ${wanted[*]}"
+  grep -qs '^VERSION_ID="12"' /etc/os-release || die "this needs Debian 12 (bookworm); on other systems, see \"On a laptop\" in README.md. Missing: ${wanted[*]}"
   [ "$(id -u)" = 0 ] || die "installing needs root; run as root: apt-get install --no-install-recommends ${wanted[*]}"
   local started=$SECONDS
   install_packages "${wanted[@]}"

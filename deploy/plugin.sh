@@ -16,7 +16,8 @@ case ${1:-} in
 esac
 command -v go >/dev/null || die "Go 1.26 or newer is missing; install it from https://go.dev/dl and run this again"
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
-OUT=$(realpath -m "${1:-$ROOT/build/release/bin}")
+OUT=${1:-$ROOT/build/release/bin}
+[[ $OUT == /* ]] || OUT=$PWD/$OUT
 
 mkdir -p "$OUT"
 CGO_ENABLED=0 go -C "$ROOT/plugin" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false \

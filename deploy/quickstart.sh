@@ -12,8 +12,7 @@
 #   --image REF   an image that your cluster can pull: docker build -t REF . && docker push REF
 #
 # The script applies deploy/examples/cluster.yaml, waits until the cluster is Ready, writes a key and reads it back.
-# It is safe to run again. The first run installs packages and compiles Quorate, which takes about 15 minutes on two
-# cores. Later runs take seconds.
+# It is safe to run again. The first run installs packages and compiles Quorate. Later runs take seconds.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -22,6 +21,8 @@ ROOT=$(cd "$HERE/.." && pwd)
 . "$HERE/lib/output.sh"
 # shellcheck source=lib/build.sh
 . "$HERE/lib/build.sh"
+# shellcheck source=lib/system.sh
+. "$HERE/lib/system.sh"
 export STARTED_MS
 
 CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}
@@ -33,6 +34,7 @@ NODES=()
 IMAGE=""
 SKIP_BUILD=""
 COMMAND=up
+CREATOR=quorate-quickstart  # marks the release and the EtcdCluster, in the annotation created-by
 
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 
@@ -79,9 +81,57 @@ use_local() {
   export KUBECONFIG
 }
 
+list_host_changes() {
+  cat >&2 <<TEXT
+The local Kubernetes changes this machine. "$0 down" undoes:
+  - a network namespace with a link and routes, and the state in ${QUORATE_STATE:-/var/lib/quorate-local}
+  - the kubelet's kernel settings: kernel.panic, kernel.panic_on_oops, vm.overcommit_memory, vm.panic_on_oom and
+    kernel.keys.root_max*. Until then, a kernel oops reboots the machine
+It keeps:
+  - the Debian packages of deploy/packages.sh, which enable containerd.service
+  - several GB in $BUILD, $CACHE and the caches of Go, npm and ccache
+TEXT
+}
+
+# Sets RELEASE and DEMO to none, own or foreign.
+find_owners() {
+  local found
+  RELEASE=none DEMO=none
+  if found=$("$HELM" get values quorate-operator --namespace "$NAMESPACE" 2>&1); then
+    RELEASE=$(owner_in "$found")
+  elif [[ $found != *"release: not found"* ]]; then
+    die "cannot read the Helm release quorate-operator: $found"
+  fi
+  found=$("$KUBECTL" get crd etcdclusters.quorate.dev --ignore-not-found -o name)
+  [ -z "$found" ] || found=$("$KUBECTL" get etcdcluster demo --ignore-not-found -o json)
+  [ -z "$found" ] || DEMO=$(owner_in "$found")
+}
+owner_in() { if [[ $1 == *"$CREATOR"* ]]; then echo own; else echo foreign; fi; }
+
+refuse_foreign_objects() {
+  find_owners
+  [ "$RELEASE" != foreign ] || die "this script did not create the Helm release quorate-operator, and leaves it alone;" \
+    "to create a cluster with that operator: kubectl create -f $HERE/examples/cluster.yaml"
+  [[ $DEMO != foreign || $COMMAND == operator ]] ||
+    die "this script did not create the EtcdCluster demo, and leaves it alone; switch your context to another namespace"
+}
+
+# Members take their tag from spec.version unless the spec names another, which cannot be latest.
+demo_manifest() {
+  local tag=${IMAGE##*:} spec=""
+  case $tag in
+    '' | "$VERSION") ;;
+    latest) say "members cannot use the tag latest, so they pull ${IMAGE%:*}:$VERSION" ;;
+    *) spec="image: {tag: '$tag'}" ;;
+  esac
+  "$KUBECTL" patch --local -f "$HERE/examples/cluster.yaml" --type merge -o json \
+    -p "metadata: {annotations: {created-by: $CREATOR}}"$'\n'"spec: {$spec}"
+}
+
 prepare_local() {
-  [ "$(id -u)" = 0 ] || die "the local Kubernetes needs root; run this as root, or use your own cluster: $0 --cluster current --image REFERENCE"
+  check_system
   need_go_and_node
+  list_host_changes
   note_times
   step "packages"
   prepare_parts kubernetes coredns tools  # the last needs python3, which comes with the packages
@@ -103,7 +153,8 @@ prepare_local() {
 
 # The chart says where images come from; the annotation makes a new image replace a running operator under the same tag.
 install_operator() {
-  local set=() key
+  local set=(--set-string "podAnnotations.created-by=$CREATOR") key
+  [ "$WHERE" = local ] || set+=(--reuse-values)
   step "operator"
   if [ -n "$IMAGE" ]; then
     local name=${IMAGE##*/}
@@ -182,7 +233,7 @@ $([ "$WHERE" = current ] || printf '\n  export KUBECONFIG=%s PATH=%s:$PATH\n' "$
       describes every field; deploy/examples has more manifests
 
   deploy/quickstart.sh down$([ "$WHERE" = local ] || echo " --cluster current")$([ "$NAME" = default ] || echo " --name $NAME")
-      removes everything
+      removes $(if [ "$WHERE" = local ]; then echo "the local Kubernetes"; else echo "the cluster and the operator"; fi)
 TEXT
 }
 
@@ -193,6 +244,7 @@ prepare() {
     use_current
     [ -n "$IMAGE" ] || die "your cluster must be able to pull the image: docker build -t REF $ROOT && docker push REF, then: $0 --cluster current --image REF"
     command -v jq >/dev/null || die "jq is missing; install it and run this again"
+    refuse_foreign_objects
     note_times
   fi
   install_operator
@@ -200,13 +252,14 @@ prepare() {
 
 operator() {
   prepare
+  [[ -z $IMAGE || $IMAGE == *":$VERSION" ]] || say "members pull ${IMAGE%:*}:$VERSION, unless their cluster sets spec.image.tag"
   tell_phases
 }
 
 up() {
   prepare
   step "three-member cluster"
-  "$KUBECTL" apply --server-side -f "$HERE/examples/cluster.yaml" >/dev/null
+  demo_manifest | "$KUBECTL" apply --server-side -f - >/dev/null
   wait_for_cluster demo 240
   write_and_read demo
   tell_phases
@@ -219,9 +272,16 @@ down() {
     return
   fi
   use_current
-  "$KUBECTL" delete --ignore-not-found -f "$HERE/examples/cluster.yaml" --timeout=2m >&2
-  "$HELM" uninstall quorate-operator --namespace "$NAMESPACE" --ignore-not-found >&2
-  say "removed the cluster 'demo' and the operator; the CRDs and PVCs are kept: kubectl get crd,pvc"
+  find_owners
+  case $DEMO in
+    own) "$KUBECTL" delete --ignore-not-found -f "$HERE/examples/cluster.yaml" --timeout=2m >&2 ;;
+    foreign) say "this script did not create the EtcdCluster demo; to delete it: kubectl delete etcdcluster demo" ;;
+  esac
+  case $RELEASE in
+    own) "$HELM" uninstall quorate-operator --namespace "$NAMESPACE" --ignore-not-found >&2 ;;
+    foreign) say "this script did not create the operator's release; to remove it: helm uninstall quorate-operator -n $NAMESPACE" ;;
+  esac
+  say "the CRDs and PVCs are kept: kubectl get crd,pvc"
 }
 
 parse "$@"

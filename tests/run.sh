@@ -25,6 +25,9 @@ ROOT=$(cd "$HERE/.." && pwd)
 . "$ROOT/deploy/lib/output.sh"
 # shellcheck source=../deploy/lib/build.sh
 . "$ROOT/deploy/lib/build.sh"
+# shellcheck source=../deploy/lib/system.sh
+. "$ROOT/deploy/lib/system.sh"
+((BASH_VERSINFO[0] >= 4)) || check_system  # the bash of macOS cannot run the rest
 # shellcheck source=tiers/select.sh
 . "$HERE/tiers/select.sh"
 # shellcheck source=tiers/report.sh
@@ -77,10 +80,14 @@ parse() {
 # Installs and builds what the tier needs. etcd, Kubernetes and the object stores are downloaded and built in the
 # background, with the CPU time that the other steps leave.
 prepare() {
-  local packages=(build cluster tests lint) parts=(azurite kubernetes etcd minio gcs tools) targets=(default_tier)
+  local packages=(build cluster tests lint) parts=(kubernetes etcd minio tools) targets=(default_tier)
   [ "$TIER" = default ] || packages+=(fuzz) targets=()
-  [ -z "$E2E" ] || parts=(azurite kubernetes coredns etcd minio gcs gojq tools)
-  [ "$TIER" = default ] || parts+=(helm3 promtool actionlint)
+  [ -z "$E2E" ] || parts=(kubernetes coredns etcd minio gojq tools)
+  [ "$TIER" = default ] || parts+=(azurite gcs helm3 promtool actionlint)
+  # Some of the tests run anywhere, once the packages are installed.
+  if [[ -n $E2E && -z $LABELS && $TIER != slow ]] || ! "$ROOT/deploy/packages.sh" --check "${packages[@]}" &>/dev/null; then
+    check_system
+  fi
   need_go_and_node
   mkdir -p "$BUILD"
   PHASES=$BUILD/tests.phases

@@ -2,6 +2,7 @@
 # Sourced. Uses STARTED_MS when set, so that one clock runs through scripts that call each other.
 
 now_ms() { printf '%s' "$((${EPOCHREALTIME/[.,]/} / 1000))"; }
+[ -n "${EPOCHREALTIME:-}" ] || now_ms() { printf '%s000' "$(date +%s)"; }  # the bash of macOS
 : "${STARTED_MS:=$(now_ms)}"
 
 elapsed() { local ms=$(($(now_ms) - STARTED_MS)); printf '%d.%d' $((ms / 1000)) $((ms % 1000 / 100)); }

@@ -6,7 +6,7 @@
 #   up [--nodes N] [--storage etcd|quorate]
 #                        starts the cluster with 1 to 3 nodes (default 1); does nothing if it is running. --storage
 #                        selects the API server's database: etcd (default) or quorate-server
-#   down [--all]         stops the cluster, deletes its state and restores the host's network
+#   down [--all]         stops the cluster, deletes its state and restores the host's network and kernel settings
 #   status               lists its processes
 #   nodes                runs kubectl get nodes
 #   kubeconfig           prints the path of its kubeconfig
@@ -26,7 +26,7 @@ HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 ROOT=$(cd "$HERE/../.." && pwd)
 LIB=$HERE/lib
 . "$HERE/../lib/output.sh"
-for library in process network pki control_plane node; do
+for library in process network kernel pki control_plane node; do
   # shellcheck source=/dev/null
   . "$LIB/$library.sh"
 done
@@ -121,6 +121,8 @@ up() {
   printf '%s\n' "$STORAGE" >"$STATE/storage-kind"
   rm_dead_records
   note_folders
+  save_kernel_settings
+  vacate_container_cgroup
   say "cluster '$NAME': $NODES node(s), storage $STORAGE, network $CLUSTER_CIDR in namespace $NETNS"
   network_up
   pki_up
@@ -177,6 +179,7 @@ down_one() {
   unmount_below "$STATE"
   remove_state
   remove_dead_sockets
+  restore_kernel_settings
   folders_down
   say "cluster '$NAME': removed"
 }

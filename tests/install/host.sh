@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# What the scripts of deploy/ check and change on a host. The host is a directory of fake files and programs.
+set -euo pipefail
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+WORK=$(mktemp -d)
+trap 'rm -rf "$WORK"' EXIT
+# shellcheck source=../../deploy/lib/output.sh
+. "$ROOT/deploy/lib/output.sh"
+# shellcheck source=../../deploy/lib/system.sh
+. "$ROOT/deploy/lib/system.sh"
+# shellcheck source=../../deploy/local/lib/kernel.sh
+. "$ROOT/deploy/local/lib/kernel.sh"
+SYSCTLS=$WORK/sys CGROUPS=$WORK/cgroup OWNERS=$WORK/owners PATH=$WORK/bin:$PATH
+mkdir -p "$SYSCTLS"/{kernel,vm} "$CGROUPS" "$OWNERS" "$WORK/bin"
+
+expect() { [ "$2" = "$3" ] || die "$1: expected '$2', got '$3'"; }
+fake() { printf '#!/bin/sh\necho %s\n' "$2" >"$WORK/bin/$1" && chmod +x "$WORK/bin/$1"; }
+refuses() {  # refuses PATTERN COMMAND...
+  if ("${@:2}") >"$WORK/out" 2>&1; then die "${*:2} succeeded"; fi
+  grep -q -- "$1.*On a laptop" "$WORK/out" || die "${*:2}: $(cat "$WORK/out")"
+}
+
+printf 'ID=debian\nVERSION_ID="12"\n' >"$WORK/debian"
+printf 'PRETTY_NAME="Ubuntu 24.04"\nID=ubuntu\nID_LIKE=debian\n' >"$WORK/ubuntu"
+fake uname x86_64 && fake id 0
+check_system "$WORK/debian"
+refuses 'this is Ubuntu 24.04' check_system "$WORK/ubuntu"
+fake id 1000
+refuses 'not root' check_system "$WORK/debian"
+fake uname Darwin
+refuses 'this is Darwin' check_system "$WORK/none"
+fake uname aarch64 && fake go go1.19
+refuses 'is aarch64' check_system "$WORK/debian"
+# The system is checked before Go, also by a bash without EPOCHREALTIME.
+for script in deploy/quickstart.sh tests/run.sh; do
+  refuses 'needs root on Debian 12' bash -c 'unset EPOCHREALTIME; . "$0"' "$ROOT/$script"
+done
+grep -q '^### On a laptop' "$ROOT/README.md" || die "the README lacks the section that the scripts point to"
+
+set_kernel() { echo "$1" >"$SYSCTLS/kernel/panic"; echo "$2" >"$SYSCTLS/kernel/panic_on_oops"; echo "$3" >"$SYSCTLS/vm/overcommit_memory"; }
+kernel() { cat "$SYSCTLS"/{kernel/panic,kernel/panic_on_oops,vm/overcommit_memory} | paste -sd' '; }
+up() { touch "$OWNERS/$1"; save_kernel_settings; set_kernel 10 1 1; }
+down() { rm "$OWNERS/$1"; restore_kernel_settings; }
+set_kernel -1 0 0
+up 88; up 89; down 88
+expect "while a cluster is left" "10 1 1" "$(kernel)"
+down 89
+expect "after the last cluster" "-1 0 0" "$(kernel)"
+up 88; set_kernel 10 1 2; down 88
+expect "with a change by the administrator" "-1 0 2" "$(kernel)"
+rmdir "$OWNERS"
+restore_kernel_settings
+
+printf '1\n7\n' >"$CGROUPS/cgroup.procs"
+vacate_container_cgroup
+[ ! -e "$CGROUPS/init" ] || die "the processes of a machine's root cgroup were moved"
+touch "$CGROUPS/cgroup.type"
+vacate_container_cgroup
+expect "the moved processes" "1 7" "$(paste -sd' ' "$CGROUPS/init/cgroup.procs")"
