@@ -31,16 +31,35 @@ func chooseStore(ctx context.Context, c *client, name string) (*store, error) {
 		strings.Join(names, ", "))
 }
 
-// chooseStoreOf prefers the store of the cluster's archive. existing is nil if the cluster is gone.
+// chooseStoreOf prefers the store of the cluster's archive, then that of its schedules. existing is nil if the cluster is gone.
 func chooseStoreOf(ctx context.Context, c *client, existing *cluster, name string) (*store, error) {
 	if name == "" && existing != nil && existing.Spec.Archive != nil {
 		name = existing.Spec.Archive.StoreRef.Name
 	}
+	if name == "" && existing != nil {
+		name = scheduledStore(ctx, c, existing.Metadata.Name)
+	}
 	return chooseStore(ctx, c, name)
 }
 
+// scheduledStore returns the store that all schedules of the cluster use, or "" if that is not known.
+func scheduledStore(ctx context.Context, c *client, clusterName string) string {
+	all, _ := list[schedule](ctx, c, schedules, "") // chooseStore then asks for --store
+	name := ""
+	for _, one := range all {
+		if one.Spec.ClusterRef.Name != clusterName {
+			continue
+		}
+		if name != "" && name != one.Spec.StoreRef.Name {
+			return ""
+		}
+		name = one.Spec.StoreRef.Name
+	}
+	return name
+}
+
 func bindStoreFlag(s *session, cmd *cobra.Command, name *string) {
-	cmd.Flags().StringVar(name, "store", "", "The EtcdBackupStore (default: the only one in the namespace)")
+	cmd.Flags().StringVar(name, "store", "", "The EtcdBackupStore (default: the cluster's, or the only one in the namespace)")
 	completeFlag(cmd, "store", s.completeNames(stores))
 }
 
@@ -66,10 +85,11 @@ func backupCommand(s *session) *cobra.Command {
 				verify = mode
 			}
 		}
-		if _, err := get[cluster](ctx, c, clusters, args[0]); err != nil {
+		found, err := get[cluster](ctx, c, clusters, args[0])
+		if err != nil {
 			return err
 		}
-		target, err := chooseStore(ctx, c, storeName)
+		target, err := chooseStoreOf(ctx, c, found, storeName)
 		if err != nil {
 			return err
 		}

@@ -30,7 +30,11 @@ func backupsCommand(s *session) *cobra.Command {
 		if output != "table" && output != "json" {
 			return fmt.Errorf("unknown output format %q; use table or json", output)
 		}
-		from, err := chooseStore(ctx, c, storeName)
+		var existing *cluster
+		if len(args) > 0 {
+			existing, _ = get[cluster](ctx, c, clusters, args[0]) // it may be gone, or in another namespace
+		}
+		from, err := chooseStoreOf(ctx, c, existing, storeName)
 		if err != nil {
 			return err
 		}

@@ -98,6 +98,11 @@ func separateEtcdctlArguments(root *cobra.Command, args []string) []string {
 	return args
 }
 
+func savesSnapshot(args []string) bool {
+	at := slices.Index(args, "snapshot")
+	return at >= 0 && slices.Contains(args[at:], "save")
+}
+
 func etcdctlCommand(s *session) *cobra.Command {
 	var root bool
 	cmd := &cobra.Command{
@@ -125,6 +130,10 @@ func etcdctlCommand(s *session) *cobra.Command {
 			}
 		}
 		err = c.execInMember(ctx, pod, command, remotecommand.StreamOptions{Stdin: input, Stdout: s.out, Stderr: s.err})
+		if savesSnapshot(args[1:]) {
+			fmt.Fprintf(s.err, "The snapshot's path is inside the pod %s, not on this machine. Use a path below /tmp and fetch it with "+
+				"kubectl cp, or take a backup: kubectl quorate -n %s backup %s\n", pod, c.namespace, args[0])
+		}
 		namesUser := slices.ContainsFunc(args, func(word string) bool { return strings.HasPrefix(word, "--user") })
 		if err != nil && ctx.Err() == nil && found.needsLogin() && !root && !namesUser {
 			fmt.Fprintf(s.err, "%s has authentication enabled. To use the password in Secret %[1]s-root, add --root after %[1]s.\n",

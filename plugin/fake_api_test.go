@@ -27,6 +27,8 @@ type fakeAPI struct {
 	mutex      sync.Mutex
 	objects    map[string]map[string]any // by PLURAL/NAME
 	answers    map[string]string         // the pod's log for each query; the others are refused
+	logs       map[string]string         // by POD/CONTAINER
+	failures   map[string]int            // the HTTP status for a key
 	query      string
 	writes     []string // the created objects and the approvals
 	reactions  []func() // one for each write
@@ -36,6 +38,7 @@ type fakeAPI struct {
 func newFakeAPI(t *testing.T) *fakeAPI {
 	pollInterval = time.Millisecond
 	api := &fakeAPI{t: t, kubeconfig: filepath.Join(t.TempDir(), "config"), objects: map[string]map[string]any{}, answers: map[string]string{}}
+	api.logs, api.failures = map[string]string{}, map[string]int{}
 	server := httptest.NewServer(api)
 	t.Cleanup(server.Close)
 	config := "{current-context: a, contexts: [{name: a, context: {cluster: a, namespace: db}}], clusters: [{name: a, cluster: {server: %q}}]}"
@@ -97,12 +100,22 @@ func (api *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer api.mutex.Unlock()
 	w.Header().Set("Content-Type", "application/json")
 	_, key, _ := strings.Cut(r.URL.Path, "/namespaces/db/")
+	if r.URL.Path == "/api/v1/nodes" {
+		key = "nodes"
+	}
 	var body unstructured.Unstructured
 	_ = json.NewDecoder(r.Body).Decode(&body.Object)
 	reply := api.objects[key]
 	switch {
+	case api.failures[key] != 0:
+		code := api.failures[key]
+		w.WriteHeader(code)
+		reply = map[string]any{"apiVersion": "v1", "kind": "Status", "status": "Failure", "code": code, "message": http.StatusText(code)}
 	case key == "pods/s-list/log":
 		fmt.Fprint(w, api.answers[api.query])
+		return
+	case strings.HasSuffix(key, "/log"):
+		fmt.Fprint(w, api.logs[strings.Split(key, "/")[1]+"/"+r.URL.Query().Get("container")])
 		return
 	case r.Method == "POST":
 		if reply = body.Object; body.GetName() == "" {
@@ -122,7 +135,7 @@ func (api *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		for name, value := range annotations {
 			api.record(key + " " + strings.TrimPrefix(name, "quorate.dev/") + "=" + value)
 		}
-	case !strings.Contains(key, "/"):
+	case reply == nil && !strings.Contains(key, "/"):
 		var items []any
 		for _, name := range slices.Sorted(maps.Keys(api.objects)) {
 			if strings.HasPrefix(name, key+"/") {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
 const operatorSelector = "app.kubernetes.io/name=quorate-operator"
@@ -68,9 +69,13 @@ func logsCommand(s *session) *cobra.Command {
 		if len(sources) == 0 && !o.follow {
 			return fmt.Errorf("%s has no pods; see: kubectl quorate -n %s status %[1]s", args[0], c.namespace)
 		}
-		newest := s.printRecentLogs(ctx, c, sources, o)
-		if o.follow {
+		newest, failures := s.printRecentLogs(ctx, c, sources, o)
+		if o.follow && !slices.ContainsFunc(failures, apierrors.IsForbidden) {
 			s.followLogs(ctx, c, find, newest, o)
+			return nil
+		}
+		if len(failures) == len(sources) || len(slices.DeleteFunc(failures, hasNoLog)) > 0 {
+			return exitCode(1)
 		}
 		return nil
 	})
@@ -135,8 +140,11 @@ func readLog(ctx context.Context, c *client, source logSource, params map[string
 	return lines.Err()
 }
 
-// printRecentLogs returns, for each pod, the time from which to follow it.
-func (s *session) printRecentLogs(ctx context.Context, c *client, sources []logSource, o logOptions) map[string]time.Time {
+// hasNoLog is true of a container that has not started, has not restarted (with --previous), or is gone.
+func hasNoLog(err error) bool { return apierrors.IsBadRequest(err) || apierrors.IsNotFound(err) }
+
+// printRecentLogs returns, for each pod, the time from which to follow it, and the errors that it has printed.
+func (s *session) printRecentLogs(ctx context.Context, c *client, sources []logSource, o logOptions) (map[string]time.Time, []error) {
 	params := map[string]string{"previous": strconv.FormatBool(o.previous)}
 	if o.tail >= 0 {
 		params["tailLines"] = strconv.Itoa(o.tail)
@@ -145,6 +153,7 @@ func (s *session) printRecentLogs(ctx context.Context, c *client, sources []logS
 		params["sinceSeconds"] = strconv.Itoa(max(1, int(o.since.Seconds())))
 	}
 	var lines []logLine
+	var failures []error
 	newest := map[string]time.Time{}
 	for _, source := range sources {
 		newest[source.pod.Name] = time.Now() // unless it has a line, whose time is by its node's clock
@@ -154,13 +163,14 @@ func (s *session) printRecentLogs(ctx context.Context, c *client, sources []logS
 		})
 		if err != nil && ctx.Err() == nil {
 			fmt.Fprintf(s.err, "%s: %s\n", source.pod.Name, printable(err.Error()))
+			failures = append(failures, err)
 		}
 	}
 	slices.SortStableFunc(lines, func(a, b logLine) int { return a.time.Compare(b.time) })
 	for _, line := range lines {
 		fmt.Fprintln(s.out, line.format(o.raw))
 	}
-	return newest
+	return newest, failures
 }
 
 // followLogs keeps one stream open for each pod. A stream that has ended is opened again after its last line.

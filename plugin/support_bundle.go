@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
@@ -26,11 +27,17 @@ const bundledSelector = "app.kubernetes.io/managed-by=quorate-operator,!quorate.
 var bundledKinds = []string{"etcdclusters", "etcdmembers", "etcdfleets", "etcdbackupstores", "etcdbackups",
 	"etcdbackupschedules", "etcdrestores", "etcdtasks", "etcdusers", "etcdroles"}
 
+// The logs of other containers are left out: a sidecar, or the command that fetches a key, may print anything.
+var bundledContainers = []string{serverContainer, "guard", "restore", "backup", "archive", "operator"}
+
 // bundle writes the archive. What cannot be read is replaced by the error, so that the rest is still collected.
 type bundle struct {
 	client  *client
 	archive *tar.Writer
-	err     error // of the archive
+	err     error    // of the archive
+	missing []string // each file that could not be read, with the reason
+	// Something in the namespace is missing. A team usually may not read the rest.
+	incomplete bool
 }
 
 func supportBundleCommand(s *session) *cobra.Command {
@@ -38,7 +45,7 @@ func supportBundleCommand(s *session) *cobra.Command {
 		Use:   "support-bundle [FILE]",
 		Short: "Collect the namespace's Quorate resources, events and logs, and the operator's logs",
 		Long: "Collects the namespace's Quorate resources, events and logs, and the operator's logs, into a .tar.gz file.\n" +
-			"It has no Secrets and no etcd data. It does have names, addresses and log lines.",
+			"It has no Secrets, and etcd keys and possible credentials are redacted. It does have names, addresses and log lines.",
 		Args: arguments(0, 1),
 		RunE: s.action(func(ctx context.Context, c *client, args []string) error {
 			name := "quorate-support-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"
@@ -59,6 +66,12 @@ func supportBundleCommand(s *session) *cobra.Command {
 			b.collect(ctx)
 			if err := errors.Join(ctx.Err(), b.err, b.archive.Close(), compressor.Close(), file.Close()); err != nil {
 				return fmt.Errorf("write %s: %w", name, err)
+			}
+			for _, problem := range b.missing {
+				fmt.Fprintf(s.err, "Missing %s\n", printable(problem))
+			}
+			if b.incomplete {
+				return fmt.Errorf("%s is incomplete (see above); collecting it needs the role view in namespace %s", name, c.namespace)
 			}
 			fmt.Fprintf(s.out, "Wrote %s. It has no Secrets or etcd data, but it has names, addresses and logs: review it "+
 				"before you share it.\n", name)
@@ -94,6 +107,7 @@ func (b *bundle) collect(ctx context.Context) {
 
 func (b *bundle) add(name string, content []byte, problem error) {
 	if problem != nil {
+		b.missing = append(b.missing, name+": "+problem.Error())
 		content = fmt.Appendf(content, "error: %s\n", problem)
 	}
 	if b.err == nil {
@@ -108,16 +122,13 @@ func (b *bundle) add(name string, content []byte, problem error) {
 func (b *bundle) addObjects(ctx context.Context, name string, r resource, selector string) {
 	objects, err := list[map[string]any](ctx, b.client, r, selector)
 	if err != nil {
+		b.incomplete = b.incomplete || !r.clusterScoped
 		b.add(name, nil, err)
 		return
 	}
 	for _, one := range objects {
 		unstructured.RemoveNestedField(one, "metadata", "managedFields")
-		if r == restores { // these list etcd keys
-			unstructured.RemoveNestedField(one, "status", "keys", "names")
-			unstructured.RemoveNestedField(one, "metadata", "annotations", queryAnnotation)
-			unstructured.RemoveNestedField(one, "metadata", "annotations", "quorate.dev/outcome")
-		}
+		redactValue("", one)
 	}
 	text, err := yaml.Marshal(map[string]any{"apiVersion": "v1", "kind": "List", "items": objects})
 	b.add(name, text, err)
@@ -128,6 +139,7 @@ func (b *bundle) addTable(ctx context.Context, name string, r resource) {
 	found, err := decode[metav1.Table](ctx,
 		b.client.request("GET", r).SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io"))
 	if err != nil {
+		b.incomplete = b.incomplete || !r.clusterScoped
 		b.add(name, nil, err)
 		return
 	}
@@ -146,7 +158,7 @@ func (b *bundle) addTable(ctx context.Context, name string, r resource) {
 	for _, row := range found.Rows {
 		cells := make([]string, len(row.Cells))
 		for i, cell := range row.Cells {
-			cells[i] = fmt.Sprint(cell)
+			cells[i] = redactText(fmt.Sprint(cell))
 		}
 		rows.row(cells...)
 	}
@@ -157,13 +169,20 @@ func (b *bundle) addTable(ctx context.Context, name string, r resource) {
 func (b *bundle) addLog(ctx context.Context, name string, pod *corev1.Pod, previous bool) {
 	var text []byte
 	for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+		if !slices.Contains(bundledContainers, container.Name) {
+			continue
+		}
 		result := b.client.in(pod.Namespace).request("GET", pods).Name(pod.Name).SubResource("log").
 			Param("container", container.Name).Param("previous", strconv.FormatBool(previous)).Param("tailLines", "50000").Do(ctx)
 		log, _ := result.Raw()
 		if err := result.Error(); err != nil {
 			log = fmt.Appendf(nil, "error: %s\n", err)
+			if !previous && !hasNoLog(err) {
+				b.missing = append(b.missing, name+": "+err.Error())
+				b.incomplete = b.incomplete || apierrors.IsForbidden(err) && pod.Namespace == b.client.namespace
+			}
 		}
-		text = fmt.Appendf(text, "--- container %s\n%s", container.Name, log)
+		text = fmt.Appendf(text, "--- container %s\n%s", container.Name, redactText(string(log)))
 	}
 	b.add(name, text, nil)
 }

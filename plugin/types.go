@@ -137,6 +137,6 @@ type store struct {
 
 type schedule struct {
 	object
-	Spec   struct{ ClusterRef reference }
+	Spec   struct{ ClusterRef, StoreRef reference }
 	Status struct{ Conditions conditions }
 }

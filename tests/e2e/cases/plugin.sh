@@ -23,6 +23,7 @@ expect_equal "a value from standard input" first "$(value c)"
 expect_equal "etcdctl's own --user" first "$(quorate etcdctl c --user "root:$(secret_value c-root password)" get key --print-value-only)"
 code=0 && root get --no-such-flag >/dev/null 2>&1 || code=$?
 expect_equal "etcdctl's exit code" 1 "$code"
+expect_match "where a snapshot goes" 'inside the pod c-' "$(root snapshot save /tmp/s.db 2>&1)"
 expect_match "top" '^Revision 2: 1 keys' "$(quorate top c --show size)"
 expect_match "completion of a cluster" '^c$' "$(complete status '')"
 expect_match "completion of a member" "^$(leader_pod c)$" "$(complete restart c '')"
