@@ -9,6 +9,7 @@
 #   --bin      directory with quorate-server, quoratectl and quorate-operator (default build/release/bin)
 #   --output   path of the image archive (default: in the image cache)
 #   --load     local cluster to load the image into (default: default); --no-load only writes the archive
+#   --fresh    uses no cached image or layer, and installs Debian's updates into the new base image
 #   --base     only prepares the Debian base image, which does not need Quorate's programs
 #
 # Builds the Dockerfile's target "prebuilt" with buildah, without a daemon or a registry. The Debian base image is
@@ -33,6 +34,7 @@ PROGRAMS=(quorate-server quoratectl quorate-operator)
 CLUSTER=default
 OUTPUT=""
 MAKE=build
+FRESH=""
 NATIVE=$(dpkg --print-architecture 2>/dev/null || echo amd64)
 ARCH=$NATIVE
 STRIP="strip"
@@ -74,6 +76,17 @@ make_base() {
   say "base image: created"
 }
 
+# Neither a published base image nor one from debootstrap has the latest security updates.
+update_base() {
+  local container
+  container=$(buildah_here from --pull-never --arch "$ARCH" "$BASE")
+  logged "updating the base image" buildah_here run "$container" sh -ec 'apt-get update -q --error-on=any
+    DEBIAN_FRONTEND=noninteractive apt-get dist-upgrade -q -y
+    rm -rf /var/lib/apt/lists/* /var/cache/apt/*'
+  logged "buildah commit" buildah_here commit --rm --squash "$container" "$BASE"
+  say "base image: updated"
+}
+
 # stage: the programs, stripped, in a build context of their own, so that buildah reads nothing else.
 stage() {
   local program
@@ -89,7 +102,7 @@ stage() {
 build() {
   local key
   key=$(cat "$ROOT/Dockerfile" "${PROGRAMS[@]/#/$BIN/}" | sha256sum | cut -d' ' -f1)-$TAG
-  if [ -s "$OUTPUT" ] && [ "$(cat "$OUTPUT.key" 2>/dev/null)" = "$key" ]; then
+  if [ -z "$FRESH" ] && [ -s "$OUTPUT" ] && [ "$(cat "$OUTPUT.key" 2>/dev/null)" = "$key" ]; then
     say "image $TAG: unchanged"
     return 0
   fi
@@ -122,6 +135,7 @@ main() {
       --output) OUTPUT=$(realpath -m "${2:?}"); shift ;;
       --load) CLUSTER=${2:?}; shift ;;
       --no-load) CLUSTER="" ;;
+      --fresh) FRESH=yes ;;
       --base) MAKE=make_base CLUSTER="" ;;
       -h | --help) usage; return 0 ;;
       *) die "unknown argument '$1'; see $0 --help" ;;
@@ -139,7 +153,15 @@ main() {
   : "${OUTPUT:=$IMAGES/$(basename "${TAG//:/-}").tar}"
   exec 7>"$IMAGES/.lock"
   flock -n 7 || { say "waiting for another image build to finish"; flock 7; }
+  if [ -n "$FRESH" ]; then
+    IMAGES+=/fresh
+    rm -rf "$IMAGES"
+    mkdir "$IMAGES"
+    make_base
+    update_base
+  fi
   "$MAKE"
+  [ -z "$FRESH" ] || rm -rf "$IMAGES"
   [ -z "$CLUSTER" ] || load
 }
 main "$@"

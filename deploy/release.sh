@@ -11,6 +11,7 @@
 #   --plain-http         the registry has no TLS
 #   --project-url URL    the repository on GitHub, for the links of the alerts and of the krew manifest
 #   --arch LIST          architectures, separated by commas (default: amd64,arm64)
+#   --no-refresh         for a trial run: keeps the cached base image, and does not update this machine's libraries
 #   --output DIRECTORY   where the files go (default: dist). An earlier release in it is replaced
 #
 # Needs root on Debian 12 for amd64, Go 1.26 or newer, and Node.js. docs/operate/releases.md lists the files.
@@ -21,6 +22,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$ROOT/deploy/lib/output.sh"
 # shellcheck source=lib/build.sh
 . "$ROOT/deploy/lib/build.sh"
+# shellcheck source=lib/system.sh
+. "$ROOT/deploy/lib/system.sh"
 # shellcheck source=release/programs.sh
 . "$ROOT/deploy/release/programs.sh"
 # shellcheck source=release/images.sh
@@ -34,7 +37,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
-REGISTRY=quorate.dev PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist
+REGISTRY=quorate.dev PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist REFRESH=yes
 ARCHITECTURES=(amd64 arm64)
 
 parse() {
@@ -42,6 +45,7 @@ parse() {
     case $1 in
       -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
       --plain-http) PLAIN_HTTP=yes; shift; continue ;;
+      --no-refresh) REFRESH=""; shift; continue ;;
       --*=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
       --registry | --push | --key | --project-url | --arch | --output) [ -n "${2:-}" ] || die "$1 needs a value; see $0 --help" ;;
       *) die "unknown argument '$1'; see $0 --help" ;;
@@ -69,7 +73,6 @@ check_arguments() {
   [[ -n $PUSH || -z $KEY$PLAIN_HTTP ]] || die "--key and --plain-http apply only to --push"
   [[ -z $KEY || $KEY == *://* || -r $KEY ]] || die "the key $KEY cannot be read; create one with: cosign generate-key-pair"
   [[ -z $(ls -A "$DIST" 2>/dev/null) || -e $DIST/SHA256SUMS ]] || die "$DIST has files, but no release; choose another --output"
-  [[ $(id -u) = 0 && $(uname -m) = x86_64 ]] || die "building a release needs root on Debian 12 for amd64"
 }
 
 # Only the files of the earlier release are deleted.
@@ -82,6 +85,7 @@ move_into_place() {
 main() {
   parse "$@"
   check_arguments
+  check_system
   need_go_and_node
   "$ROOT/deploy/packages.sh" build cluster release >&2
   "$ROOT/deploy/local/parts.sh" tools release >/dev/null

@@ -31,7 +31,8 @@ package_images() {
   local arch manifests=(env STORAGE_DRIVER=vfs buildah --root "$WORK/store" --runroot "$WORK/run" manifest)
   quietly "creating the image index" "${manifests[@]}" create release
   for arch in "${ARCHITECTURES[@]}"; do
-    "$ROOT/deploy/image.sh" --arch "$arch" --bin "$(build_directory "$arch")/bin" --output "$WORK/image-$arch.tar" --no-load
+    "$ROOT/deploy/image.sh" --arch "$arch" --bin "$(build_directory "$arch")/bin" --output "$WORK/image-$arch.tar" --no-load \
+      ${REFRESH:+--fresh}
     quietly "converting the image" skopeo copy --format oci "docker-archive:$WORK/image-$arch.tar" "oci:$WORK/oci-$arch:$VERSION"
     quietly "adding the image" "${manifests[@]}" add release "oci:$WORK/oci-$arch:$VERSION"
     say "SBOM for $arch"

@@ -12,8 +12,27 @@ quietly() {
 
 build_directory() { if [ "$1" = amd64 ]; then echo "$ROOT/build/release"; else echo "$ROOT/build/$1"; fi; }
 
+# update_libraries DPKG_INFO_DIRECTORY: installs Debian's updates of the libraries, and deletes what was compiled before the
+# last one. ninja would keep that, because an installed file has the time at which its package was built.
+update_libraries() {
+  local packages package installed
+  mapfile -t packages < <("$ROOT/deploy/packages.sh" --libraries && embedded_packages)
+  say "updating the libraries"
+  quietly "apt-get update" apt-get update --error-on=any
+  DEBIAN_FRONTEND=noninteractive quietly "updating the libraries" apt-get install -y --only-upgrade "${packages[@]}"
+  for package in $(dpkg-query -W -f '${binary:Package}\n' "${packages[@]}"); do
+    installed=$1/$package.list
+    find "$ROOT/build/release" \( -name '*.o' -o -name '*.gch' \) ! -newer "$installed" -delete
+    [ "$ROOT/build/arm64-sysroot" -nt "$installed" ] || rm -rf "$ROOT/build/arm64-sysroot" "$ROOT/build/arm64"
+  done
+}
+
 # The programs for amd64 are always built: the packages and the SBOM of a cross build take their dependencies from them.
 build_programs() {
+  if [ -n "$REFRESH" ]; then
+    build build.ninja  # embedded_packages reads it
+    update_libraries /var/lib/dpkg/info
+  fi
   build "${PROGRAMS[@]}"
   [[ " ${ARCHITECTURES[*]} " != *" arm64 "* ]] || "$ROOT/deploy/arm64.sh" "${PROGRAMS[@]}"
 }

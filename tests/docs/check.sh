@@ -130,6 +130,7 @@ options() {
       delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's
       build-arg | archive | manifest | as | authfile | bundle | check | insecure-ignore-tlog) continue ;;  # docker's, krew's, cosign's and others'
       secret-id | query | output | ciphertext-blob | secret) continue ;;                              # aws', gcloud's
+      pull | no-cache) continue ;;                                                                    # docker's
       etcd-prefix) continue ;;                                                                        # kube-apiserver's
     esac
     grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/release.sh deploy/image.sh \

@@ -20,7 +20,8 @@ printf 'server = "http://%s"\n[host."http://%s"]\n' "$REGISTRY" "$REGISTRY" >"$s
 export COSIGN_PASSWORD=test
 "$PARTS/cosign" generate-key-pair 2>/dev/null
 "$PARTS/cosign" generate-key-pair --output-key-prefix other 2>/dev/null
-"$ROOT/deploy/release.sh" --push "$REGISTRY/etcd" --plain-http --key cosign.key --output "$DIST" --project-url https://example.com/quorate
+"$ROOT/deploy/release.sh" --push "$REGISTRY/etcd" --plain-http --key cosign.key --output "$DIST" --project-url https://example.com/quorate \
+  --no-refresh  # other tests use this machine's libraries and build directory
 
 tell "--- signatures, checksums and SBOM"
 IMAGE=$REGISTRY/etcd/quorate:$VERSION
