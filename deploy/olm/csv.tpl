@@ -16,6 +16,7 @@ metadata:
     categories: Database
     containerImage: {{ include "quorate.image" . }}
     description: {{ .Chart.Description }}
+    olm.skipRange: "<{{ .Chart.AppVersion }}"
     repository: {{ .Chart.Home }}
 spec:
   displayName: Quorate
@@ -28,6 +29,7 @@ spec:
   provider: {name: Quorate, url: {{ .Chart.Home }}}
   keywords: {{ toJson .Chart.Keywords }}
   links: [{name: Quorate, url: {{ .Chart.Home }}}]
+  relatedImages: [{name: quorate, image: {{ include "quorate.image" . | quote }}}]
   installModes:
   - {type: OwnNamespace, supported: false}
   - {type: SingleNamespace, supported: false}

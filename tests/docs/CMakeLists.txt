@@ -13,8 +13,8 @@ set_tests_properties(docs.reference PROPERTIES LABELS unit TIMEOUT 60 ENVIRONMEN
 add_test(NAME docs.site COMMAND ${PROJECT_SOURCE_DIR}/docs/build.sh --site-dir ${PROJECT_BINARY_DIR}/site)
 set_tests_properties(docs.site PROPERTIES LABELS "unit;extended" TIMEOUT 600)
 
-# The failure modes name tests that exist, and the quoted messages are those of the code.
-foreach(check failures messages)
+# The failure modes and SECURITY.md name tests that exist, and the quoted messages are those of the code.
+foreach(check failures messages promises)
   add_test(NAME docs.${check} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/troubleshooting.py ${check})
   set_tests_properties(docs.${check} PROPERTIES LABELS unit TIMEOUT 60)
 endforeach()

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Checks the troubleshooting pages against the source code.
 
-Usage: tests/docs/troubleshooting.py [messages] [failures]
+Usage: tests/docs/troubleshooting.py [messages] [failures] [promises]
 
   messages  Every message in the first column of docs/troubleshoot/messages.md occurs in a string
             literal of the product. "..." stands for a part that varies.
   failures  docs/troubleshoot/failure-modes.md has the rows F1 to F80, and the tests, conditions
             and events that it names exist.
+  promises  Every promise of SECURITY.md names tests, and they exist.
 """
 
 import re
@@ -112,9 +113,22 @@ def check_failures() -> Iterator[str]:
                 yield f"failure-modes.md: {row[0]}: there is no test {name}"
 
 
+def check_promises() -> Iterator[str]:
+    page = (ROOT / "SECURITY.md").read_text(encoding="utf-8")
+    promises = page.partition("\n## What Quorate promises\n")[2].partition("\n## ")[0].split("\n- ")[1:]
+    if not promises:
+        yield "SECURITY.md: no promises were found"
+    gtests = gtest_names()
+    for promise in promises:
+        names = code_spans(promise.partition("Test:")[2])
+        if not names or not all(name in gtests or (ROOT / name).is_file() for name in names):
+            yield f"SECURITY.md: a test of this promise is missing: {promise}"
+
+
 CHECKS: dict[str, Callable[[], Iterator[str]]] = {
     "messages": check_messages,
     "failures": check_failures,
+    "promises": check_promises,
 }
 
 

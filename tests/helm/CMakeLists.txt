@@ -4,6 +4,9 @@ foreach(name chart kustomize monitoring olm upgrade)
   set_tests_properties(helm.${name} PROPERTIES LABELS unit TIMEOUT 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()
 
+add_test(NAME helm.permissions COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/permissions.py)
+set_tests_properties(helm.permissions PROPERTIES LABELS unit TIMEOUT 60)
+
 # Without conda-forge, this one first compiles Helm 3.
 add_test(NAME helm.cluster_chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_chart.sh)
 set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOUT 1200)

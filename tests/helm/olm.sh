@@ -20,3 +20,5 @@ sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep 'persistentv
 sed -n '/^      permissions:/,$p' "$CSV" | grep 'leases' >/dev/null || fail "no permission for the Lease"
 grep -q 'image: registry.example.com/quorate:' "$CSV" || fail "the image is not the given one"
 grep -q 'mediatype.v1: registry+v1' "$WORK/metadata/annotations.yaml" || fail "no annotations"
+grep -q 'relatedImages: .*"registry.example.com/quorate:' "$CSV" || fail "a mirror would not get the image"
+grep -q 'olm.skipRange: "<[0-9]' "$CSV" || fail "the bundle does not upgrade earlier ones"

@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+"""Checks the promises that SECURITY.md makes about the roles of the operator's chart."""
+
+import os
+import subprocess
+import unittest
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+CHART = Path(__file__).resolve().parents[2] / "helm/quorate-operator"
+HELM = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache/quorate")) / "parts/helm"
+READING = {"get", "list", "watch"}
+
+
+def rules(values: str) -> list[tuple[dict[str, Any], dict[str, Any]]]:
+    """Returns each rule with the metadata of its role."""
+    text = subprocess.check_output([HELM, "template", "x", CHART, "--set", f"crds.install=false,{values}"])
+    return [(one["metadata"], rule) for one in yaml.safe_load_all(text) if one for rule in one.get("rules", [])]
+
+
+class PermissionsTest(unittest.TestCase):
+    def test_the_operator_is_confined_to_the_watched_namespaces(self) -> None:
+        granted = rules("rbac.aggregate=false,watchNamespaces={a,b}")
+        scopes = {role.get("namespace") for role, rule in granted if {"secrets", "pods", "*"} & set(rule["resources"])}
+        self.assertEqual(scopes, {"a", "b"})
+        self.assertEqual({verb for role, rule in granted if "namespace" not in role for verb in rule["verbs"]}, READING)
+
+    def test_editors_write_no_members_and_no_status(self) -> None:
+        written = " ".join(
+            resource
+            for role, rule in rules("rbac.aggregate=true")
+            if "rbac.authorization.k8s.io/aggregate-to-edit" in role["labels"] and set(rule["verbs"]) - READING
+            for resource in rule["resources"]
+        )
+        self.assertIn("etcdclusters", written)
+        self.assertNotRegex(written, r"etcdmembers|/status|\*")
+
+
+if __name__ == "__main__":
+    unittest.main()
