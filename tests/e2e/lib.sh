@@ -46,6 +46,13 @@ wait_for() {
 expect_equal() { [ "$2" = "$3" ] || fail "$1: expected '$2', got '$3'"; }
 expect_match() { grep -qiE -- "$2" <<<"$3" || fail "$1: expected to match /$2/, got: $3"; }
 
+# expect_nothing WHAT COMMAND...: the command succeeds, and prints nothing.
+expect_nothing() {
+  local output
+  output=$("${@:2}") || fail "$1: ${*:2} failed"
+  expect_equal "$1" "" "$output"
+}
+
 # refuses WHAT PATTERN COMMAND...: the command fails, and says this.
 refuses() {
   local what=$1 pattern=$2 text

@@ -54,4 +54,4 @@ expect_equal "pods" 3 "$(member_pods c | wc -l)"
 for pod in $(member_pods c); do
   read_at "$pod" | cmp - "$LOGS/expected.txt" || fail "$pod does not have every key"
 done
-expect_equal "alarms" "" "$(ectl c alarm list)"
+expect_nothing "alarms" ectl c alarm list

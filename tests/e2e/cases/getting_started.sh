@@ -20,5 +20,5 @@ while read -r line; do
   grep -qxF -- "$line" "$LOGS/normalized.txt" || fail "no command printed '$line'"
 done < <(shown_output "$PAGE" "$ROOT/README.md")
 expect_equal "reads of the key: after the put, the replacement and the restore" 3 "$(grep -cx hello "$LOGS/output.txt")"
-namespace_is_empty() { [ -z "$(kn get etcdclusters,etcdbackups,etcdbackupstores,pods,pvc,secrets -o name)" ]; }
+namespace_is_empty() { local left; left=$(kn get etcdclusters,etcdbackups,etcdbackupstores,pods,pvc,secrets -o name) && [ -z "$left" ]; }
 wait_for "the clean-up has left nothing" 60 namespace_is_empty

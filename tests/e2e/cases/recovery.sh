@@ -40,7 +40,7 @@ object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.n
 kn delete etcdcluster orders --timeout=120s >/dev/null
 kn apply -f "$LOGS/orders.yaml" >/dev/null
 wait_for "the status asks whether to adopt the old PVCs" 180 says 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
-expect_equal "member pods" "" "$(member_pods orders)"
+expect_nothing "member pods" member_pods orders
 follow troubleshoot/deleted-cluster -e "s|orders.yaml|$LOGS/orders.yaml|"
 expect_equal "the members" "$members" "$(live_members orders)"
 expect_equal "keys" 5 "$(keys)"

@@ -47,7 +47,7 @@ kn patch etcdcluster c --type=json -p '[{"op": "remove", "path": "/spec/archive"
 archive_gone() { ! object pods/c-archive; }
 wait_for "nothing is archived any more" 60 archive_gone
 for key in $(s3_keys); do s3 DELETE "/$BUCKET/$key"; done
-expect_equal "what the first store has" "" "$(s3_keys)"
+expect_nothing "what the first store has" s3_keys
 apply_cluster restored 1 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\": \"base\"}, \"revision\": $revision}}}"
 wait_ready restored 1 180
 expect_equal "a key of the backup" "in the backup" "$(ectl restored get data/1 --print-value-only)"

@@ -79,7 +79,7 @@ tenant a $MAPS/changed -X PATCH -H 'Content-Type: application/merge-patch+json' 
 tenant a $MAPS/deleted -X DELETE >/dev/null
 stop flood{1..4}
 expect_match "top" '21 MB .* /tenant-a/' "$(quorate top shared --show quotas)"
-expect_equal "alarms" "" "$(quorate etcdctl shared --root alarm list)"
+expect_nothing "alarms" quorate etcdctl shared --root alarm list
 
 tell "--- the operator replaces the member"
 kn patch etcdcluster shared --type=merge -p '{"spec": {"repair": {"gracePeriod": "30s"}}}' >/dev/null
