@@ -185,6 +185,7 @@ nav:
       - internals/life-of-a-put.md
       - internals/reads-and-watches.md
       - internals/storage.md
+      - internals/queue-sizes.md
       - internals/consistency-checks.md
       - internals/raft.md
       - internals/benchmarks.md

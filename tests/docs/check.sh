@@ -25,7 +25,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 cd "$ROOT"
 mapfile -t MANUAL < <(find docs -name '*.md' | sort)
-mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
+mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md tests/failure-modes.md)
 DIFFERENCES=docs/reference/differences.md
 CHECKS=(paths flags options tables words places points commands figures manifests width try secure)
 FOUND=0

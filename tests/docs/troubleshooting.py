@@ -5,8 +5,8 @@ Usage: tests/docs/troubleshooting.py [messages] [failures] [promises]
 
   messages  Every message in the first column of docs/troubleshoot/messages.md occurs in a string
             literal of the product. "..." stands for a part that varies.
-  failures  docs/troubleshoot/failure-modes.md has the rows F1 to F80, and the tests, conditions
-            and events that it names exist.
+  failures  docs/troubleshoot/failure-modes.md and tests/failure-modes.md have the rows F1 to F80,
+            and the tests, conditions and events that they name exist.
   promises  Every promise of SECURITY.md names tests, and they exist.
 """
 
@@ -90,14 +90,13 @@ def gtest_names() -> set[str]:
 
 
 def check_failures() -> Iterator[str]:
-    page = (PAGES / "failure-modes.md").read_text(encoding="utf-8")
     modes, tests = (
-        [row for row in table_rows(part) if re.fullmatch(r"F\d+", row[0])]
-        for part in page.split("\n## Tests\n")
+        [row for row in table_rows(page.read_text(encoding="utf-8")) if re.fullmatch(r"F\d+", row[0])]
+        for page in (PAGES / "failure-modes.md", ROOT / "tests/failure-modes.md")
     )
     expected = [f"F{number}" for number in range(1, FAILURE_MODES + 1)]
     if any([row[0] for row in rows] != expected for rows in (modes, tests)):
-        yield f"failure-modes.md: the rows above or below 'Tests' are not F1 to F{FAILURE_MODES}"
+        yield f"failure-modes.md: the rows in docs/ or in tests/ are not F1 to F{FAILURE_MODES}"
 
     text = product_text()
     for row in modes:

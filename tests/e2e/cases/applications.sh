@@ -88,6 +88,7 @@ mapfile -t files < <(setting '.externalEtcd.endpoints[0]'
 milvus() { with "${files[@]}" "$@"; }
 session=$(setting '.extraConfigFiles["user.yaml"]' | jq --yaml-input -r .etcd.rootPath)/meta/session
 milvus endpoint status >/dev/null
+milvus put woodpecker/version 1 >/dev/null
 lease=$(milvus lease grant 60 | cut -d' ' -f2)
 register() { printf 'version("%s/proxy") = "0"\n\nput %s/proxy up --lease=%s\n\n\n' "$session" "$session" "$lease" | milvus txn | sed -n 1p; }
 expect_equal "a session is registered once" "SUCCESS FAILURE" "$(register) $(register)"

@@ -9,8 +9,6 @@
 // The fault points of one scenario are tried in forks of the process (tests/sim/copies.h), so the
 // steps that lead to them run only once. QUORATE_SCENARIO=TEXT runs only the scenarios whose names
 // contain this text.
-//
-// Source: reliability.md 6.3.
 #include "tests/operator/app/scenarios.h"
 
 #include <gtest/gtest.h>

@@ -4,8 +4,6 @@
 // Each run starts with a serving cluster, in a fork of the process (tests/sim/copies.h). At the end
 // the faults stop, and the cluster must reach the last requested state. QUORATE_SEED=N runs one
 // seed, and QUORATE_SEEDS=N that many.
-//
-// Source: reliability.md 6.3.
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -3,8 +3,6 @@
 //
 // The default run visits two million states, and QUORATE_STATES=20000000 ten times as many.
 // QUORATE_EVENTS=N allows N events on one path. A failure prints the whole path from a new cluster.
-//
-// Source: reliability.md 6.2 to 6.4.
 #include <gtest/gtest.h>
 
 #include <chrono>
