@@ -46,6 +46,9 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
     expect "the chart's label" "${chart##*/}-1.0.0_0123456789ab" \
       "$(render x "$WORK/${chart##*/}"-1.0.0+*.tgz | query '.metadata.labels["helm.sh/chart"] // empty' | sort -u)"
   done
+  printf '%s:\n' server crds rbac serviceAccount metrics podLabels | render x "$ROOT/helm/quorate-operator" -f - |
+    diff - "$WORK/quorate-operator.${HELM##*/}" >&2 || fail "empty sections change the operator's chart"
+  CHART=$ROOT/helm/quorate-operator rejects 'set image.repository' --set image=null
   KUBECACHEDIR=$WORK/cache "$ROOT/tests/helm/cluster_values.py" "$HELM"
   names() { query 'select(.kind == "EtcdCluster").metadata.name' | sort | paste -sd' '; }
   expect "the name" orders "$(render orders "$CHART" | names)"
