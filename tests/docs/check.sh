@@ -25,7 +25,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 cd "$ROOT"
 mapfile -t MANUAL < <(find docs -name '*.md' | sort)
-mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
+mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md tests/failure-modes.md)
 DIFFERENCES=docs/reference/differences.md
 CHECKS=(paths flags options tables words places points commands figures manifests width try secure)
 FOUND=0
@@ -130,6 +130,7 @@ options() {
       delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's
       build-arg | archive | manifest | as | authfile | bundle | check | insecure-ignore-tlog) continue ;;  # docker's, krew's, cosign's and others'
       secret-id | query | output | ciphertext-blob | secret) continue ;;                              # aws', gcloud's
+      pull | no-cache) continue ;;                                                                    # docker's
       etcd-prefix) continue ;;                                                                        # kube-apiserver's
     esac
     grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/release.sh deploy/image.sh \

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Checks the troubleshooting pages against the source code.
 
-Usage: tests/docs/troubleshooting.py [messages] [failures]
+Usage: tests/docs/troubleshooting.py [messages] [failures] [promises]
 
   messages  Every message in the first column of docs/troubleshoot/messages.md occurs in a string
             literal of the product. "..." stands for a part that varies.
-  failures  docs/troubleshoot/failure-modes.md has the rows F1 to F80, and the tests, conditions
-            and events that it names exist.
+  failures  docs/troubleshoot/failure-modes.md and tests/failure-modes.md have the rows F1 to F80,
+            and the tests, conditions and events that they name exist.
+  promises  Every promise of SECURITY.md names tests, and they exist.
 """
 
 import re
@@ -89,14 +90,13 @@ def gtest_names() -> set[str]:
 
 
 def check_failures() -> Iterator[str]:
-    page = (PAGES / "failure-modes.md").read_text(encoding="utf-8")
     modes, tests = (
-        [row for row in table_rows(part) if re.fullmatch(r"F\d+", row[0])]
-        for part in page.split("\n## Tests\n")
+        [row for row in table_rows(page.read_text(encoding="utf-8")) if re.fullmatch(r"F\d+", row[0])]
+        for page in (PAGES / "failure-modes.md", ROOT / "tests/failure-modes.md")
     )
     expected = [f"F{number}" for number in range(1, FAILURE_MODES + 1)]
     if any([row[0] for row in rows] != expected for rows in (modes, tests)):
-        yield f"failure-modes.md: the rows above or below 'Tests' are not F1 to F{FAILURE_MODES}"
+        yield f"failure-modes.md: the rows in docs/ or in tests/ are not F1 to F{FAILURE_MODES}"
 
     text = product_text()
     for row in modes:
@@ -112,9 +112,22 @@ def check_failures() -> Iterator[str]:
                 yield f"failure-modes.md: {row[0]}: there is no test {name}"
 
 
+def check_promises() -> Iterator[str]:
+    page = (ROOT / "SECURITY.md").read_text(encoding="utf-8")
+    promises = page.partition("\n## What Quorate promises\n")[2].partition("\n## ")[0].split("\n- ")[1:]
+    if not promises:
+        yield "SECURITY.md: no promises were found"
+    gtests = gtest_names()
+    for promise in promises:
+        names = code_spans(promise.partition("Test:")[2])
+        if not names or not all(name in gtests or (ROOT / name).is_file() for name in names):
+            yield f"SECURITY.md: a test of this promise is missing: {promise}"
+
+
 CHECKS: dict[str, Callable[[], Iterator[str]]] = {
     "messages": check_messages,
     "failures": check_failures,
+    "promises": check_promises,
 }
 
 
