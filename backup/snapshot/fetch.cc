@@ -1,5 +1,7 @@
 #include "backup/snapshot/fetch.h"
 
+#include <algorithm>
+#include <future>
 #include <optional>
 
 #include "backup/codec/inflater.h"
@@ -13,8 +15,10 @@ namespace {
 
 constexpr std::size_t kDigestBytes = 32;
 constexpr std::size_t kSectorBytes = 512;  // a database is a whole number of them
+constexpr std::size_t kHashedBlockBytes = std::size_t{2} << 20U;
 
-// SnapshotFile: writes the file, and hashes all of it except the SHA-256 at its end.
+// SnapshotFile: writes the file, and hashes all of it except the SHA-256 at its end. Hashing is
+// half of the work, so another thread hashes one block while the next is written.
 class SnapshotFile {
  public:
   explicit SnapshotFile(io::File& file) : file_(file) {}
@@ -22,28 +26,43 @@ class SnapshotFile {
   Status Write(std::string_view bytes) {
     TRY(failure::Attribute(file_.Append(AsBytes(bytes)), failure::DiskReason));
     size_ += bytes.size();
-    tail_ += bytes;
-    if (tail_.size() > kDigestBytes) {
-      const std::size_t body = tail_.size() - kDigestBytes;
-      hash_.Update(std::string_view(tail_).substr(0, body));
-      tail_.erase(0, body);
-    }
+    unhashed_ += bytes;
+    if (unhashed_.size() >= kHashedBlockBytes)
+      HashAllButTail(std::launch::async | std::launch::deferred);
     return {};
   }
   // Adds the SHA-256 that a database copied from a data directory does not have.
   Status AddDigest() {
-    hash_.Update(tail_);
+    if (hashing_.valid()) hashing_.wait();
+    hash_.Update(unhashed_);
     return failure::Attribute(file_.Append(AsBytes(hash_.Finish())), failure::DiskReason);
   }
   std::uint64_t size() const { return size_; }
-  const std::string& tail() const { return tail_; }
-  std::string Digest() { return hash_.Finish(); }
+  std::string tail() const {
+    return unhashed_.substr(unhashed_.size() - std::min(unhashed_.size(), kDigestBytes));
+  }
+  std::string Digest() {
+    HashAllButTail(std::launch::deferred);
+    hashing_.wait();
+    return hash_.Finish();
+  }
 
  private:
+  void HashAllButTail(std::launch launch) {
+    if (hashing_.valid()) hashing_.wait();
+    block_.clear();
+    block_ += tail();
+    block_.swap(unhashed_);
+    block_.resize(block_.size() - unhashed_.size());
+    hashing_ = std::async(launch, [this] { hash_.Update(block_); });
+  }
+
   io::File& file_;
   std::uint64_t size_ = 0;
-  std::string tail_;
+  std::string unhashed_;
+  std::string block_;
   Sha256 hash_;
+  std::future<void> hashing_;  // last, because its end waits for the thread
 };
 
 // Unpacker: decrypts and decompresses what comes from the store.
