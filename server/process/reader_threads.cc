@@ -5,7 +5,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
 #include <iterator>
+#include <optional>
+#include <string>
 #include <utility>
 
 namespace quorate::server::process {
@@ -16,6 +19,16 @@ constexpr std::size_t kThreadsForOtherFlows = 3;
 // Several times what a job needs if its rows are cached.
 constexpr auto kComputeTimeMin = std::chrono::microseconds(200);
 constexpr auto kComputeTimePerUnit = std::chrono::nanoseconds(200);
+constexpr auto kProbeInterval = std::chrono::milliseconds(3);
+
+// True also for a thread that waits for a CPU. Without /proc, every overdue job counts as blocked.
+bool IsRunnable(pid_t thread) {
+  std::string id;
+  std::string name;
+  char state = 0;
+  std::ifstream("/proc/self/task/" + std::to_string(thread) + "/stat") >> id >> name >> state;
+  return state == 'R';
+}
 
 }  // namespace
 
@@ -52,8 +65,9 @@ std::chrono::nanoseconds ReaderThreads::longest_running() const {
 
 void ReaderThreads::Loop() {
   pthread_setname_np(pthread_self(), "reader");
+  const pid_t thread = gettid();
   // Linux changes the priority of this thread alone. If that is refused, it runs as before.
-  (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()),
+  (void)setpriority(PRIO_PROCESS, static_cast<id_t>(thread),
                     getpriority(PRIO_PROCESS, 0) + kReaderNiceness);
   std::optional<std::list<Running>::iterator> own;
   while (true) {
@@ -62,7 +76,7 @@ void ReaderThreads::Loop() {
     {
       const MutexLock lock(mutex_);
       if (own) running_.erase(*own);
-      if (!Begin()) return;
+      if (!Begin(thread)) return;
       own = std::prev(running_.end());
       job = running_.back().job.lock();
       needs_thread = NeedsThread();
@@ -72,15 +86,14 @@ void ReaderThreads::Loop() {
   }
 }
 
-bool ReaderThreads::Begin() {
+bool ReaderThreads::Begin(pid_t thread) {
   while (!stopped_) {
     const auto turn = NextTurn();
-    const auto busy_until = turn == turns_.end() ? std::nullopt : BusyUntil(*turn);
-    if (turn == turns_.end() || (busy_until && has_standby_)) {
+    if (!NeedsThread()) {
       changed_.wait(mutex_);
-    } else if (busy_until) {
+    } else if (!HasCpuFor(*turn)) {
       has_standby_ = true;
-      changed_.wait_until(mutex_, *busy_until);
+      StandBy();
       has_standby_ = false;
     } else {
       const Flow flow = *turn;
@@ -88,7 +101,8 @@ bool ReaderThreads::Begin() {
       std::deque<Queued>& jobs = queued_.at(flow);
       const Clock::time_point now = Clock::now();
       const auto cost = kComputeTimePerUnit * static_cast<Clock::rep>(jobs.front().units);
-      running_.push_back({std::move(jobs.front().job), flow, now, now + kComputeTimeMin + cost});
+      running_.push_back(
+          {std::move(jobs.front().job), flow, now, now + kComputeTimeMin + cost, thread});
       jobs.pop_front();
       if (jobs.empty()) {
         queued_.erase(flow);
@@ -99,6 +113,21 @@ bool ReaderThreads::Begin() {
     }
   }
   return false;
+}
+
+void ReaderThreads::StandBy() {
+  const Running probed = *std::ranges::min_element(running_, {}, &Running::probe_at);
+  if (Clock::now() < probed.probe_at) {
+    changed_.wait_until(mutex_, probed.probe_at);
+    return;
+  }
+  mutex_.unlock();
+  const bool computes = IsRunnable(probed.thread);
+  mutex_.lock();
+  const auto job = std::ranges::find(running_, probed.thread, &Running::thread);
+  if (job == running_.end() || job->began != probed.began) return;
+  job->waits_for_disk = !computes;
+  job->probe_at = computes ? Clock::now() + kProbeInterval : Clock::time_point::max();
 }
 
 ReaderThreads::Turn ReaderThreads::NextTurn() const {
@@ -113,22 +142,14 @@ ReaderThreads::Turn ReaderThreads::NextTurn() const {
   return turn;
 }
 
-std::optional<ReaderThreads::Clock::time_point> ReaderThreads::BusyUntil(Flow flow) const {
-  if (flow == kApplyFlow || running_.size() < cpus_) return std::nullopt;
-  const Clock::time_point now = Clock::now();
-  Clock::time_point first_free = Clock::time_point::max();
-  std::size_t computing = 0;
-  for (const Running& running : running_) {
-    if (running.computes_until <= now) continue;
-    ++computing;
-    first_free = std::min(first_free, running.computes_until);
-  }
-  return computing < cpus_ ? std::nullopt : std::optional(first_free);
+bool ReaderThreads::HasCpuFor(Flow flow) const {
+  return flow == kApplyFlow ||
+         std::cmp_less(std::ranges::count(running_, false, &Running::waits_for_disk), cpus_);
 }
 
 bool ReaderThreads::NeedsThread() const {
   const auto turn = NextTurn();
-  return turn != turns_.end() && (!has_standby_ || !BusyUntil(*turn));
+  return turn != turns_.end() && (!has_standby_ || HasCpuFor(*turn));
 }
 
 }  // namespace quorate::server::process

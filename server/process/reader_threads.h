@@ -1,9 +1,9 @@
 // ReaderThreads: the reader pool of a real member.
 //
 // Only as many jobs compute at a time as the member has CPUs: more would use up a CPU limit, and
-// the kernel would then throttle the Raft loop too. A job that takes much longer than its cost
-// suggests is waiting for the disk, and no longer counts. So further threads join in only then, and
-// keep several disk reads in flight.
+// the kernel would then throttle the Raft loop too. If a job takes longer than its cost suggests,
+// a standby thread asks the kernel why. A job that waits for the disk no longer counts, so further
+// threads join in only then, and keep several disk reads in flight.
 //
 // Flows take turns, and none gets all threads. The apply flow goes first, and has a thread in
 // reserve.
@@ -11,12 +11,13 @@
 // Thread: any.
 #pragma once
 
+#include <sys/types.h>
+
 #include <chrono>
 #include <cstddef>
 #include <deque>
 #include <list>
 #include <memory>
-#include <optional>
 #include <thread>
 #include <unordered_map>
 #include <vector>
@@ -51,17 +52,20 @@ class ReaderThreads final : public mvcc::ReaderPool {
     std::weak_ptr<mvcc::Job> job;
     Flow flow;
     Clock::time_point began;
-    Clock::time_point computes_until;
+    Clock::time_point probe_at;
+    pid_t thread;
+    bool waits_for_disk = false;
   };
   using Turn = std::deque<Flow>::const_iterator;
 
   void Loop();
   // Waits for a job, and appends it to running_. Returns false after Stop.
-  bool Begin() QUORATE_REQUIRES(mutex_);
+  bool Begin(pid_t thread) QUORATE_REQUIRES(mutex_);
+  // Waits until a computing job is overdue, or probes one that is.
+  void StandBy() QUORATE_REQUIRES(mutex_);
   // The first flow that may have another thread, or the end of turns_.
   Turn NextTurn() const QUORATE_REQUIRES(mutex_);
-  // nullopt: a CPU is free now.
-  std::optional<Clock::time_point> BusyUntil(Flow flow) const QUORATE_REQUIRES(mutex_);
+  bool HasCpuFor(Flow flow) const QUORATE_REQUIRES(mutex_);
   bool NeedsThread() const QUORATE_REQUIRES(mutex_);
 
   const std::size_t cpus_;
@@ -70,7 +74,7 @@ class ReaderThreads final : public mvcc::ReaderPool {
   std::unordered_map<Flow, std::deque<Queued>> queued_ QUORATE_GUARDED_BY(mutex_);
   std::deque<Flow> turns_ QUORATE_GUARDED_BY(mutex_);      // the keys of queued_
   std::list<Running> running_ QUORATE_GUARDED_BY(mutex_);  // oldest first
-  bool has_standby_ QUORATE_GUARDED_BY(mutex_) = false;    // a thread waits for BusyUntil
+  bool has_standby_ QUORATE_GUARDED_BY(mutex_) = false;    // a thread is in StandBy
   bool stopped_ QUORATE_GUARDED_BY(mutex_) = false;
   std::vector<std::jthread> threads_;
 };
