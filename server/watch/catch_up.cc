@@ -13,6 +13,8 @@ namespace {
 // A round may read at least so many rows for each revision that was written since the last one.
 // Otherwise watchers would never catch up under constant writes.
 constexpr std::size_t kGain = 2;
+constexpr std::string_view kRevisionTooLarge =
+    "the previous values of one revision need over a quarter of this member's memory limit";
 
 }  // namespace
 
@@ -125,12 +127,13 @@ void Hub::ChooseWatchers(Revision from, Revision end) {
   for (const auto& [since, watcher] : chosen) round_watchers_.push_back(watcher);
 }
 
-void Hub::CancelCompacted(Watcher& watcher, Revision compact_revision) {
+void Hub::CancelCompacted(Watcher& watcher, Revision compact_revision, std::string_view reason) {
   Stream& stream = *FindStream(watcher.stream);
   Response response;
   response.watch_id = watcher.id;
   response.canceled = true;
   response.compact_revision = compact_revision;
+  response.cancel_reason = reason;
   Forget(watcher);
   stream.watchers.erase(response.watch_id);
   stream.compacted.insert(response.watch_id);
@@ -148,10 +151,15 @@ void Hub::FinishRound() {
     watcher->in_round = false;
     if (has_followed) synced_.Remove(watcher);
     const std::vector<EventBytes> newer = std::exchange(watcher->events, {});
-    if (!found.Serves(i)) continue;
-    watcher->events = found.TakeEvents(i);
-    watcher->events.insert(watcher->events.end(), newer.begin(), newer.end());
-    Advance(*watcher, has_followed ? store_.revision() : found.upto());
+    if (found.Serves(i)) {
+      watcher->events = found.TakeEvents(i);
+      watcher->events.insert(watcher->events.end(), newer.begin(), newer.end());
+      Advance(*watcher, has_followed ? store_.revision() : found.upto());
+    }
+    // As at a gap, this answer makes its client read the keys again.
+    if (found.Refuses(i) && watcher->next == found.upto() + 1) {
+      CancelCompacted(*watcher, watcher->next + 1, kRevisionTooLarge);
+    }
   }
   round_watchers_.clear();
   sweep_next_ = std::min(sweep_next_, found.upto() + 1);

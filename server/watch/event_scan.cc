@@ -77,6 +77,24 @@ Status EventScan::Keep(const mvcc::DecodedRow& name, std::string_view bytes) {
 void EventScan::EndBefore(Revision revision) {
   upto_ = revision - 1;
   gap_end_ = {};
+  refuses_next_ = false;
+}
+
+void EventScan::Refuse(Revision revision) {
+  EndBefore(revision);
+  refuses_next_ = true;
+}
+
+void EventScan::FindRefusedWatchers() {
+  std::size_t most = 0;
+  for (const Row& row : rows_) {
+    Match(row.name, row.key);
+    for (const Watcher* watcher : matched_) {
+      if (watcher->prev_kv) most = std::max(most, refused_watchers_[watcher] += row.previous_bytes);
+    }
+  }
+  std::erase_if(refused_watchers_,
+                [most](const auto& wanted) { return wanted.second <= most / 2; });
 }
 
 void EventScan::Encode() {
@@ -98,6 +116,7 @@ void EventScan::Encode() {
     EncodeRow(row, row.has_previous ? records.text() : "");
     if (sent_bytes_ > limits_.sent_bytes_max) Shed();
   }
+  if (refuses_next_) FindRefusedWatchers();
   rows_.clear();
   previous_.clear();
 }
@@ -127,6 +146,7 @@ void EventScan::Shed() {
     for (const EventBytes& event : std::exchange(at->events, {})) sent_bytes_ -= BytesOf(event);
     matcher_.Remove(&*at);
     at->next = Revision{INT64_MAX};
+    refuses_next_ = false;  // this one may be the cause
   }
 }
 

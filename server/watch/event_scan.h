@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -28,6 +29,7 @@ class EventScan {
     std::string key;
     std::string record;  // empty for a deletion
     bool has_previous = false;
+    std::size_t previous_bytes = 0;
   };
 
   // `history` has an end. Events up to its compact revision have no previous value.
@@ -43,6 +45,8 @@ class EventScan {
   void AddPrevious(std::string records) { previous_.push_back(std::move(records)); }
   // Leaves this revision and those after it to a later scan.
   void EndBefore(Revision revision);
+  // The same for a revision whose previous values are too large.
+  void Refuse(Revision revision);
   void Encode();
 
   // All revisions up to here have been read completely.
@@ -52,6 +56,10 @@ class EventScan {
   Revision gap_end() const { return gap_end_; }
   // Whether the scan has all events up to upto() for this watcher.
   bool Serves(std::size_t watcher) const { return watchers_[watcher].next <= upto_; }
+  // Whether it wants too much of the revision after upto().
+  bool Refuses(std::size_t watcher) const {
+    return refused_watchers_.contains(&watchers_[watcher]);
+  }
   std::vector<EventBytes> TakeEvents(std::size_t watcher) {
     return std::move(watchers_[watcher].events);
   }
@@ -61,6 +69,7 @@ class EventScan {
   Status Keep(const mvcc::DecodedRow& name, std::string_view bytes);
   void EncodeRow(Row& row, std::string_view previous);
   void Shed();
+  void FindRefusedWatchers();
 
   const mvcc::HistoryCursor::Options history_;
   const RoundLimits limits_;
@@ -72,6 +81,8 @@ class EventScan {
   bool wants_previous_ = false;
   Revision upto_;
   Revision gap_end_;
+  bool refuses_next_ = false;
+  std::map<const Watcher*, std::size_t> refused_watchers_;  // with the bytes that they want
   std::size_t read_bytes_ = 0;
   std::size_t sent_bytes_ = 0;  // to all streams together
 };

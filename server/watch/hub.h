@@ -186,7 +186,7 @@ class Hub final : public mvcc::ChangeListener {
   void Hold(Watcher& watcher);
   // Returns true when the stream took the watcher's events.
   bool Deliver(Watcher& watcher, Revision revision);
-  void CancelCompacted(Watcher& watcher, Revision compact_revision);
+  void CancelCompacted(Watcher& watcher, Revision compact_revision, std::string_view reason = {});
   void Forget(Watcher& watcher);
   Result<std::string> PreviousOf(std::string_view key, Revision revision);
   bool Synced(const Stream& stream) const;

@@ -1,7 +1,6 @@
 #include "server/watch/round.h"
 
 #include <algorithm>
-#include <cstdint>
 
 namespace quorate::server::watch {
 namespace {
@@ -33,7 +32,7 @@ Round::Round(mvcc::Store& store, std::span<Watcher* const> watchers, Revision fr
         return {};
       })),
       previous_(store, {}),
-      previous_bytes_(SIZE_MAX, limits.read_bytes / 2) {
+      limits_(limits) {
   budget.Start(job_, mvcc::ReadBudget::kSlice);
 }
 
@@ -64,7 +63,7 @@ void Round::SelectPrevious(mvcc::ReadBudget& budget) {
   for (; next_row_ < rows.size() && !previous_.full() && !budget.spent(); ++next_row_) {
     EventScan::Row& row = rows[next_row_];
     const Revision revision = row.name.id.main;
-    if (previous_bytes_.spent() && rows[next_row_ - 1].name.id.main != revision) {
+    if (previous_bytes_ > limits_.read_bytes / 2 && rows[next_row_ - 1].name.id.main != revision) {
       scan_->EndBefore(revision);
       next_row_ = rows.size();
       break;
@@ -74,7 +73,13 @@ void Round::SelectPrevious(mvcc::ReadBudget& budget) {
     const std::optional<mvcc::KeyState> key = store_.StateOf(row.key, revision - 1);
     row.has_previous = key.has_value();
     if (!key) continue;
-    previous_bytes_.Charge(0, key->stamp.value_bytes());
+    row.previous_bytes = key->stamp.value_bytes();
+    previous_bytes_ += row.previous_bytes;
+    if (previous_bytes_ > limits_.previous_bytes_max) {
+      scan_->Refuse(revision);
+      next_row_ = rows.size();
+      break;
+    }
     previous_.Add(*key, budget);
   }
   previous_.Flush(budget);

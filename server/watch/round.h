@@ -39,7 +39,8 @@ class Round {
   std::shared_ptr<mvcc::Job> job_;
   bool encoding_ = false;  // job_ is the second one
   mvcc::RecordReader previous_;
-  mvcc::StepBudget previous_bytes_;
+  const RoundLimits limits_;
+  std::size_t previous_bytes_ = 0;
   std::size_t next_row_ = 0;
 };
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace quorate::server::watch {
 
@@ -14,6 +15,8 @@ struct RoundLimits {
   // Applies even within one revision: some watchers then leave the round, all but one if need be,
   // and read the revision in a later one.
   std::size_t sent_bytes_max = std::size_t{64} << 20;
+  // Of the previous values in one revision. Beyond it, the watchers that want most are canceled.
+  std::size_t previous_bytes_max = SIZE_MAX;
 };
 
 }  // namespace quorate::server::watch

@@ -110,5 +110,20 @@ TEST_F(RoundTest, AWatcherThatDoesNotReadDelaysNoCompaction) {
   EXPECT_TRUE(store_->idle());
 }
 
+TEST_F(RoundTest, OnlyTheWatcherThatWantsTooManyPreviousValuesIsCanceled) {
+  Limit({.previous_bytes_max = 5000});
+  for (const char* key : {"a", "b", "c", "d"}) Put(key, std::string(2000, 'v'));
+  hub_->Create(stream_, {.key = "a", .range_end = "z", .prev_kv = true});
+  hub_->Create(stream_, {.key = "a", .range_end = "z"});
+  hub_->Create(stream_, {.key = "c", .prev_kv = true});
+  Heard();
+  DeleteAllAsLarge();
+  CatchUp();
+  EXPECT_THAT(Heard().at(0), testing::StartsWith("w0 canceled @0 compacted 7"));
+  ASSERT_EQ(sink_.events.size(), 5U);
+  EXPECT_EQ(sink_.events.back().prev_kv().value().size(), 2000U);
+  EXPECT_EQ(hub_->watcher_count(), 2U);
+}
+
 }  // namespace
 }  // namespace quorate::server::watch
