@@ -22,6 +22,17 @@ bool HasTurn(const api::EtcdFleet& fleet, const std::string& cluster) {
   return std::ranges::find(updating, cluster) != updating.end();
 }
 
+// The cluster loses its defaults, except those that its own spec cannot replace.
+Result<FleetCluster> LeaveFleet(const api::EtcdCluster& cluster) {
+  model::DefaultedCluster kept = TRY(model::ApplyFleetDefaults(cluster, {}));
+  FleetCluster out{std::move(kept.cluster), {}};
+  if (kept.defaults.json.empty()) return out;
+  out.fleet.part = {cluster.status.fleet.name, std::move(kept.defaults),
+                    "it no longer selects the cluster, which still needs status.fleet.defaults; "
+                    "set these values in the cluster's spec"};
+  return out;
+}
+
 }  // namespace
 
 const api::EtcdFleet* FleetOf(const std::vector<api::EtcdFleet>& fleets,
@@ -46,7 +57,8 @@ Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster c
   const bool lost = fleet == nullptr && !before.empty() &&
                     std::ranges::none_of(
                         fleets, [&](const api::EtcdFleet& one) { return one.meta.name == before; });
-  if (fleet == nullptr && !lost) return FleetCluster{std::move(cluster), {}};
+  if (fleet == nullptr && before.empty()) return FleetCluster{std::move(cluster), {}};
+  if (fleet == nullptr && !lost) return LeaveFleet(cluster);
 
   const api::RawObject defaults =
       lost ? model::DefaultsOfDeletedFleet(cluster.status.fleet.defaults) : DefaultsOfFleet(*fleet);

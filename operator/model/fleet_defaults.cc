@@ -128,21 +128,14 @@ std::string UnknownField(const Json& written, const Json& known, const std::stri
   return "";
 }
 
-}  // namespace
-
-bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& cluster) {
-  return std::ranges::all_of(selector.match_labels, [&](const auto& wanted) {
-    const auto found = cluster.meta.labels.find(wanted.first);
-    return found != cluster.meta.labels.end() && found->second == wanted.second;
-  });
+Json ParseDefaults(const api::RawObject& defaults) {
+  Json parsed = ParseJson(defaults.json);
+  return parsed.is_object() ? parsed : Json::object();
 }
 
-Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
-                                            const api::RawObject& defaults) {
+Result<DefaultedCluster> MergeDefaults(const api::EtcdCluster& cluster, Json fleet) {
   DefaultedCluster out{cluster, {}, ""};
-  if (defaults.json.empty()) return out;
   static const Json kCrdDefaults = api::ToJson(api::EtcdCluster())["spec"];
-  Json fleet = ParseJson(defaults.json);
   Json object = api::ToJson(cluster);
   Json& own = object["spec"];
   // TLS settings for one mode do not apply to a cluster that has chosen another mode.
@@ -165,6 +158,57 @@ Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
   out.cluster.written = cluster.written;
   if (!taken.empty()) out.defaults.json = DumpJson(taken);
   return out;
+}
+
+// What the API server would refuse if a user made this edit. TakeVersion has checked the version.
+std::vector<api::Violation> NewViolations(const api::EtcdCluster& before,
+                                          const api::EtcdCluster& after) {
+  std::vector<api::Violation> violations = api::ValidateChange(before, after);
+  std::erase_if(violations, [](const api::Violation& one) { return one.path == "spec.version"; });
+  const std::vector<api::Violation> known = api::Validate(before);
+  for (api::Violation& one : api::Validate(after)) {
+    if (one.left_to_kubernetes || std::ranges::count(known, one) > 0) continue;
+    violations.push_back(std::move(one));
+  }
+  return violations;
+}
+
+}  // namespace
+
+bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& cluster) {
+  return std::ranges::all_of(selector.match_labels, [&](const auto& wanted) {
+    const auto found = cluster.meta.labels.find(wanted.first);
+    return found != cluster.meta.labels.end() && found->second == wanted.second;
+  });
+}
+
+Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
+                                            const api::RawObject& defaults) {
+  const api::RawObject& applied = cluster.status.fleet.defaults;
+  if (defaults.json.empty() && applied.json.empty()) return DefaultedCluster{cluster, {}, ""};
+  Json wanted = ParseDefaults(defaults);
+  // Without the fleet's version, the cluster's own must not downgrade it.
+  if (ParseDefaults(applied).contains("version") && cluster.status.server == cluster.spec.server) {
+    wanted.emplace("version", cluster.spec.version);
+  }
+  DefaultedCluster next = TRY(MergeDefaults(cluster, wanted));
+  if (cluster.status.cluster_id.empty() || next.defaults == applied) return next;
+  DefaultedCluster previous =
+      TRY(MergeDefaults(cluster, ParseDefaults(DefaultsOfDeletedFleet(applied))));
+  std::vector<api::Violation> violations = NewViolations(previous.cluster, next.cluster);
+  if (std::ranges::count(violations, "spec.storage.size", &api::Violation::path) > 0) {
+    const std::string& size = previous.cluster.spec.storage.size.text;
+    wanted["storage"]["size"] = size;
+    next = TRY(MergeDefaults(cluster, wanted));
+    if (!next.problem.empty()) next.problem += "; ";
+    next.problem += "storage.size stays " + size +
+                    ", because volumes cannot shrink; set that size in the fleet or in the cluster";
+    violations = NewViolations(previous.cluster, next.cluster);
+  }
+  if (violations.empty()) return next;
+  previous.problem = "the cluster keeps its previous defaults: " + api::Describe(violations);
+  previous.refused = true;
+  return previous;
 }
 
 api::RawObject DefaultsOfDeletedFleet(const api::RawObject& defaults) {

@@ -5,6 +5,10 @@
 // labels are merged, and spec.pod.spec is merged as Kubernetes would. The version is special,
 // because every cluster sets one: the fleet's version is the minimum that the cluster runs.
 //
+// The CRD's rules do not see the fleet, so they are applied here whenever the defaults of a formed
+// cluster change. A version or a size that breaks one stays as it is. Any other violation is
+// refused like a user's edit: the cluster keeps all its previous defaults (status.fleet).
+//
 // The result is never written back to a spec.
 //
 // Thread: pure functions.
@@ -27,6 +31,7 @@ struct DefaultedCluster {
   api::EtcdCluster cluster;
   api::RawObject defaults;  // the parts of its spec that come from the fleet
   std::string problem;      // which default could not be applied; empty if all were
+  bool refused = false;     // the cluster keeps its previous defaults
 };
 
 // Errors: kInvalidArgument if the defaults are not a valid part of a cluster spec.

@@ -73,7 +73,7 @@ bool HasAppliedDefaults(const api::EtcdFleet& fleet, const api::RawObject& defau
   const api::ClusterFleetStatus& part = cluster.status.fleet;
   if (part.name != fleet.meta.name) return false;
   const auto completed = model::ApplyFleetDefaults(cluster, defaults);
-  return completed.ok() && completed->defaults == part.defaults;
+  return completed.ok() && !completed->refused && completed->defaults == part.defaults;
 }
 
 // "a, b and 7 more"

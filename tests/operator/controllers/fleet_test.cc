@@ -175,6 +175,50 @@ TEST_F(FleetTest, AStorageClassWaitsForTheClustersTurn) {
   EXPECT_THAT(cluster_.MemberNames(), testing::Each(testing::Not(testing::AnyOfArray(before))));
 }
 
+TEST_F(FleetTest, ADefaultSizeBelowTheVolumesIsReportedAndLowersNoQuota) {
+  ASSERT_TRUE(cluster_.Converge());
+  PutFleet({{"storage", {{"size", "512Mi"}}}, {"config", {{"maxTxnOps", 500}}}});
+  Pass(100);
+  EXPECT_EQ(MembersWith("--quota-backend-bytes=6871947672"), 3);
+  EXPECT_EQ(MembersWith("--max-txn-ops=500"), 3) << "the other defaults apply";
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/fleet/problem"), HasSubstr("storage.size stays 8Gi"));
+}
+
+TEST_F(FleetTest, DefaultsThatContradictAClustersSpecLeaveItWithThePreviousOnes) {
+  PutFleet({{"config", {{"maxTxnOps", 500}}}});
+  cluster_.ChangeSpec([](Json& spec) { spec["config"]["heartbeatInterval"] = "200ms"; });
+  ASSERT_TRUE(cluster_.Converge());
+  cluster_.api.Mutate(resources::kEtcdFleets, {"db", "f"}, [](Json& fleet) {
+    fleet["spec"]["defaults"] = {{"config", {{"electionTimeout", "600ms"}}}};
+  });
+  Pass(30);
+  EXPECT_TRUE(cluster_.IsReady());
+  EXPECT_EQ(MembersWith("--max-txn-ops=500"), 3);
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/fleet/problem"), HasSubstr("at least five times"));
+  EXPECT_EQ(FleetReason(), "DefaultsNotTaken");
+}
+
+TEST_F(FleetTest, AClusterThatLeavesKeepsItsSizeAndVersionUntilItsSpecHasThem) {
+  PutFleet({{"version", "0.2.0"}, {"storage", {{"size", "20Gi"}}}});
+  cluster_.after_look = [](plan::Observed& observed) {
+    for (plan::Slot& slot : observed.slots) {
+      if (slot.server) slot.server->version = "0.2.0";
+    }
+  };
+  ASSERT_TRUE(cluster_.Converge());
+  cluster_.api.Mutate(resources::kEtcdFleets, {"db", "f"}, [](Json& fleet) {
+    fleet["spec"]["selector"]["matchLabels"]["stage"] = "test";
+  });
+  Pass(30);
+  EXPECT_EQ(MembersWith("quorate:0.2.0"), 3);
+  EXPECT_EQ(MembersWith("--quota-backend-bytes=8589934592"), 3);
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["version"] = "0.2.0";
+    spec["storage"]["size"] = "20Gi";
+  });
+  EXPECT_EQ(kube::Text(cluster_.Status(), "/fleet/name"), "");
+}
+
 TEST_F(FleetTest, AFleetThatWasDeletedRestartsNoMember) {
   PutFleet({{"config", {{"maxTxnOps", 500}}}});
   ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
