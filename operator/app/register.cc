@@ -11,6 +11,7 @@
 #include "foundation/base/mutex.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/listing.h"
 
@@ -66,11 +67,11 @@ ControlLoops::Map NamedBy(kube::Reader& reader, const kube::Resource& resource,
                           const std::string& pointer, bool (*waits)(const Json&) = IsAny) {
   return [&reader, resource, pointer, waits](const Json& object) {
     std::vector<ObjectRef> refs;
-    const auto all = reader.List(resource, kube::Namespace(object), "");
+    const auto all =
+        reader.ListByField(resource, kube::Namespace(object), pointer, kube::Name(object));
     if (!all.ok()) return refs;
     for (const kube::ObjectPtr& one : *all) {
-      if (kube::Text(*one, pointer) != kube::Name(object) || !waits(*one)) continue;
-      refs.push_back(kube::RefOf(*one));
+      if (waits(*one)) refs.push_back(kube::RefOf(*one));
     }
     return refs;
   };
@@ -115,12 +116,11 @@ ControlLoops::Map SchedulesOf(kube::Reader& reader) {
     api::EtcdCluster cluster;
     cluster.meta.name = kube::Name(object);
     cluster.meta.labels = kube::TextMap(object, "/metadata/labels");
-    const auto all = controllers::ListObjects<api::EtcdBackupSchedule>(
-        reader, resources::kEtcdBackupSchedules, kube::Namespace(object));
+    cluster.meta.namespace_name = kube::Namespace(object);
+    const auto all = controllers::backup::ListSchedulesOf(reader, cluster);
     if (!all.ok()) return refs;
     for (const api::EtcdBackupSchedule& one : *all) {
-      if (backup_plan::Selects(one.spec, cluster))
-        refs.push_back({kube::Namespace(object), one.meta.name});
+      refs.push_back({kube::Namespace(object), one.meta.name});
     }
     return refs;
   };
@@ -215,11 +215,11 @@ ControlLoops::Map OwnerOf(const kube::Resource& resource) {
 ControlLoops::Map ClustersOnNode(kube::Reader& reader) {
   return [&reader](const Json& node) {
     std::vector<ObjectRef> refs;
-    const auto pods = reader.List(resources::kPods, "", "");
+    const auto pods = reader.ListByField(resources::kPods, "", "/spec/nodeName", kube::Name(node));
     if (!pods.ok()) return refs;
     for (const kube::ObjectPtr& pod : *pods) {
       const std::string cluster = kube::Label(*pod, api::kLabelCluster);
-      if (cluster.empty() || kube::Text(*pod, "/spec/nodeName") != kube::Name(node)) continue;
+      if (cluster.empty()) continue;
       const ObjectRef ref{kube::Namespace(*pod), cluster};
       if (std::ranges::find(refs, ref) == refs.end()) refs.push_back(ref);
     }

@@ -17,13 +17,13 @@
 
 namespace quorate::op::controllers {
 
+inline constexpr std::string_view kClusterRefField = "/spec/clusterRef/name";
+
 // If `wanted` is set, it chooses among the objects before they are parsed, which is what costs time
 // where there are thousands.
 template <typename T>
-Result<std::vector<T>> ListObjects(kube::Reader& reader, const kube::Resource& resource,
-                                   std::string_view ns,
-                                   const std::function<bool(const kube::Json&)>& wanted = {}) {
-  const std::vector<kube::ObjectPtr> objects = TRY(reader.List(resource, ns, ""));
+std::vector<T> ParseObjects(const std::vector<kube::ObjectPtr>& objects,
+                            const std::function<bool(const kube::Json&)>& wanted = {}) {
   std::vector<T> out;
   if (!wanted) out.reserve(objects.size());
   for (const kube::ObjectPtr& object : objects) {
@@ -38,6 +38,21 @@ Result<std::vector<T>> ListObjects(kube::Reader& reader, const kube::Resource& r
     }
   }
   return out;
+}
+
+template <typename T>
+Result<std::vector<T>> ListObjects(kube::Reader& reader, const kube::Resource& resource,
+                                   std::string_view ns,
+                                   const std::function<bool(const kube::Json&)>& wanted = {}) {
+  return ParseObjects<T>(TRY(reader.List(resource, ns, "")), wanted);
+}
+
+// The objects whose spec.clusterRef names the cluster. A cache finds them without a scan.
+template <typename T>
+Result<std::vector<T>> ListOfCluster(kube::Reader& reader, const kube::Resource& resource,
+                                     std::string_view ns, std::string_view cluster,
+                                     const std::function<bool(const kube::Json&)>& wanted = {}) {
+  return ParseObjects<T>(TRY(reader.ListByField(resource, ns, kClusterRefField, cluster)), wanted);
 }
 
 }  // namespace quorate::op::controllers

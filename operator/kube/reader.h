@@ -29,6 +29,16 @@ class Reader {
   // labels), in no particular order.
   virtual Result<std::vector<ObjectPtr>> List(const Resource& resource, std::string_view ns,
                                               std::string_view label_selector) = 0;
+  // The objects of a namespace whose text at the JSON pointer is `value` ("": or is absent). A
+  // cache keeps an index for each pointer.
+  virtual Result<std::vector<ObjectPtr>> ListByField(const Resource& resource, std::string_view ns,
+                                                     std::string_view pointer,
+                                                     std::string_view value) {
+    std::vector<ObjectPtr> objects = TRY(List(resource, ns, ""));
+    std::erase_if(objects,
+                  [&](const ObjectPtr& object) { return Text(*object, pointer) != value; });
+    return objects;
+  }
 };
 
 }  // namespace quorate::op::kube

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "operator/runtime/trim.h"
+
 namespace quorate::op::runtime {
 
 Informer::Informer(Options options, io::Random& random)
@@ -19,6 +21,10 @@ Informer::Next Informer::next(io::Clock::Instant now) {
     next.what = Next::What::kList;
     next.list.label_selector = options_.label_selector;
     next.list.continue_token = continue_token_;
+    if (options_.resource == kube::resources::kNodes ||
+        options_.resource == kube::resources::kPods) {
+      next.list.limit = kLargeObjectsPerPage;
+    }
     return next;
   }
   next.what = Next::What::kWatch;
@@ -109,20 +115,15 @@ std::vector<Change> Informer::TakeChanges() {
 }
 
 void Informer::Upsert(Objects& into, kube::Json object) {
-  if (const auto meta = object.find("metadata"); meta != object.end()) {
-    // They are half the bytes of an object. Only those of an EtcdCluster's spec are used: they
-    // tell which fields a user wrote.
-    const auto managed = meta->find("managedFields");
-    kube::Json kept = kube::Json::array();
-    if (managed != meta->end() && options_.resource == kube::resources::kEtcdClusters) {
-      for (kube::Json& entry : *managed) {
-        if (kube::Find(entry, "/fieldsV1/f:spec") != nullptr) kept.push_back(std::move(entry));
-      }
-    }
-    meta->erase("managedFields");
-    if (!kept.empty()) (*meta)["managedFields"] = std::move(kept);
-  }
   const kube::ObjectRef ref = kube::RefOf(object);
+  // The store is not told of an unchanged object, so a new copy would be a second one.
+  const auto known = known_.find(ref);
+  if (known != known_.end() &&
+      kube::ResourceVersion(*known->second) == kube::ResourceVersion(object)) {
+    into[ref] = known->second;
+    return;
+  }
+  Trim(options_.resource, object);
   into[ref] = std::make_shared<const kube::Json>(std::move(object));
 }
 

@@ -27,21 +27,27 @@ std::optional<Equality> FirstEquality(std::string_view selector) {
   return std::nullopt;
 }
 
+std::string PointerToLabel(std::string_view label) {
+  std::string pointer = "/metadata/labels/";
+  for (const char& c : label) pointer += c == '/' ? "~1" : std::string_view(&c, 1);
+  return pointer;
+}
+
 }  // namespace
 
 void Store::Apply(const Change& change) {
   const kube::ObjectRef ref = kube::RefOf(change.object());
   MutexLock lock(mutex_);
   const auto known = objects_.find(ref);
-  for (auto& [label, by_value] : by_label_) {
+  for (auto& [pointer, by_value] : indexes_) {
     if (known != objects_.end()) {
-      const auto old = by_value.find(kube::Label(*known->second, label));
+      const auto old = by_value.find(kube::Text(*known->second, pointer));
       if (old != by_value.end()) {
         old->second.erase(ref);
         if (old->second.empty()) by_value.erase(old);
       }
     }
-    if (change.after) by_value[kube::Label(*change.after, label)][ref] = change.after;
+    if (change.after) by_value[kube::Text(*change.after, pointer)][ref] = change.after;
   }
   if (change.after) {
     objects_[ref] = change.after;
@@ -56,25 +62,34 @@ kube::ObjectPtr Store::Get(const kube::ObjectRef& ref) const {
   return it == objects_.end() ? nullptr : it->second;
 }
 
-const Store::Objects& Store::Candidates(std::string_view label_selector) {
+const Store::Objects& Store::Lookup(std::string_view pointer, std::string_view value) {
   static const Objects kNone;
-  const auto wanted = FirstEquality(label_selector);
-  if (!wanted) return objects_;
-  auto by_value = by_label_.find(wanted->label);
-  if (by_value == by_label_.end()) {
-    by_value = by_label_.emplace(wanted->label, ByValue()).first;
-    for (const auto& [ref, object] : objects_) {
-      by_value->second[kube::Label(*object, wanted->label)][ref] = object;
-    }
+  auto index = indexes_.find(pointer);
+  if (index == indexes_.end()) {
+    index = indexes_.emplace(pointer, ByValue()).first;
+    for (const auto& [ref, object] : objects_)
+      index->second[kube::Text(*object, pointer)][ref] = object;
   }
-  const auto found = by_value->second.find(wanted->value);
-  return found == by_value->second.end() ? kNone : found->second;
+  const auto found = index->second.find(value);
+  return found == index->second.end() ? kNone : found->second;
 }
 
 std::vector<kube::ObjectPtr> Store::List(std::string_view ns, std::string_view label_selector) {
-  std::vector<kube::ObjectPtr> out;
+  const auto wanted = FirstEquality(label_selector);
   MutexLock lock(mutex_);
-  const Objects& objects = Candidates(label_selector);
+  return Select(wanted ? Lookup(PointerToLabel(wanted->label), wanted->value) : objects_, ns,
+                label_selector);
+}
+
+std::vector<kube::ObjectPtr> Store::ListByField(std::string_view ns, std::string_view pointer,
+                                                std::string_view value) {
+  MutexLock lock(mutex_);
+  return Select(Lookup(pointer, value), ns, "");
+}
+
+std::vector<kube::ObjectPtr> Store::Select(const Objects& objects, std::string_view ns,
+                                           std::string_view label_selector) {
+  std::vector<kube::ObjectPtr> out;
   auto it = ns.empty() ? objects.begin() : objects.lower_bound({std::string(ns), ""});
   for (; it != objects.end() && (ns.empty() || it->first.ns == ns); ++it) {
     const bool matches =
@@ -111,6 +126,15 @@ Result<std::vector<kube::ObjectPtr>> Caches::List(const kube::Resource& resource
   const auto it = stores_.find(resource);
   if (it == stores_.end()) return live_.List(resource, ns, label_selector);
   return it->second->List(ns, label_selector);
+}
+
+Result<std::vector<kube::ObjectPtr>> Caches::ListByField(const kube::Resource& resource,
+                                                         std::string_view ns,
+                                                         std::string_view pointer,
+                                                         std::string_view value) {
+  const auto it = stores_.find(resource);
+  if (it == stores_.end()) return live_.ListByField(resource, ns, pointer, value);
+  return it->second->ListByField(ns, pointer, value);
 }
 
 }  // namespace quorate::op::runtime

@@ -1,12 +1,11 @@
 // Store: the objects of one informer, readable from any thread.
 //
-// Objects are shared, never changed, and have no managedFields. Caches offers the stores of all
+// Objects are shared, never changed, and trimmed (trim.h). Caches offers the stores of all
 // informers as one kube::Reader; objects of a kind without an informer are read from the API
 // server.
 //
-// A list that asks for one value of a label looks only at the objects with that value: from the
-// first such list on, the Store keeps them apart. Else every look at one of 1,000 clusters would go
-// through the pods of all.
+// A list that asks for one value of a label or a field uses an index, which the first such list
+// builds. Else every look at one of 1,000 clusters would go through the objects of all.
 //
 // Invariants: an object in a Store may be out of date. Code that deletes something reads from the
 // API server.
@@ -36,6 +35,8 @@ class Store {
   // nullptr if there is no such object.
   kube::ObjectPtr Get(const kube::ObjectRef& ref) const;
   std::vector<kube::ObjectPtr> List(std::string_view ns, std::string_view label_selector);
+  std::vector<kube::ObjectPtr> ListByField(std::string_view ns, std::string_view pointer,
+                                           std::string_view value);
   std::size_t size() const;
   // The store has only objects with these labels.
   const std::string& label_selector() const { return label_selector_; }
@@ -44,14 +45,15 @@ class Store {
   using Objects = std::map<kube::ObjectRef, kube::ObjectPtr>;
   using ByValue = std::map<std::string, Objects, std::less<>>;
 
-  // The objects among which those of the selector are.
-  const Objects& Candidates(std::string_view label_selector) QUORATE_REQUIRES(mutex_);
+  const Objects& Lookup(std::string_view pointer, std::string_view value) QUORATE_REQUIRES(mutex_);
+  static std::vector<kube::ObjectPtr> Select(const Objects& objects, std::string_view ns,
+                                             std::string_view label_selector);
 
   const std::string label_selector_;
   mutable Mutex mutex_;
   Objects objects_ QUORATE_GUARDED_BY(mutex_);
-  // By label and value, for the labels that were asked for.
-  std::map<std::string, ByValue, std::less<>> by_label_ QUORATE_GUARDED_BY(mutex_);
+  // By JSON pointer and value, for the fields that were asked for.
+  std::map<std::string, ByValue, std::less<>> indexes_ QUORATE_GUARDED_BY(mutex_);
 };
 
 class Caches : public kube::Reader {
@@ -67,6 +69,9 @@ class Caches : public kube::Reader {
   Result<kube::Json> Get(const kube::Resource& resource, const kube::ObjectRef& ref) override;
   Result<std::vector<kube::ObjectPtr>> List(const kube::Resource& resource, std::string_view ns,
                                             std::string_view label_selector) override;
+  Result<std::vector<kube::ObjectPtr>> ListByField(const kube::Resource& resource,
+                                                   std::string_view ns, std::string_view pointer,
+                                                   std::string_view value) override;
 
  private:
   kube::Reader& live_;

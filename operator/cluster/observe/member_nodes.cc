@@ -52,10 +52,10 @@ bool IsCordoned(const Json& node) {
 }
 
 bool MayRunMembers(const api::SchedulingSpec& scheduling, const Json& node) {
-  const auto labels = kube::TextMap(node, "/metadata/labels");
+  const Json* labels = kube::Find(node, "/metadata/labels");
   const bool selected = std::ranges::all_of(scheduling.node_selector, [&](const auto& wanted) {
-    const auto found = labels.find(wanted.first);
-    return found != labels.end() && found->second == wanted.second;
+    return labels != nullptr && labels->contains(wanted.first) &&
+           kube::Label(node, wanted.first) == wanted.second;
   });
   const Json* taints = kube::Find(node, "/spec/taints");
   if (!selected || taints == nullptr || !taints->is_array()) return selected;

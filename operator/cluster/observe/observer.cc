@@ -100,6 +100,7 @@ Status ReadPods(const plan::Desired& desired, kube::Reader& reader, bool by_pod_
 // Facts about nodes are needed while a member may have to move; see plan/placement.h.
 Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed) {
   constexpr std::int32_t kFewMembers = 2;
+  constexpr std::int32_t kEnoughNodes = 9;  // for the largest cluster
   std::set<std::string> used;
   bool shared = false;
   for (const plan::Slot& slot : observed.slots) {
@@ -109,9 +110,11 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
   const auto nodes = TRY(reader.List(resources::kNodes, "", ""));
   const api::SchedulingSpec& scheduling = desired.spec().scheduling;
   for (const kube::ObjectPtr& node : nodes) {
-    if (MayRunMembers(scheduling, *node)) ++observed.member_nodes;
+    if (!MayRunMembers(scheduling, *node)) continue;
+    ++observed.member_nodes;
     if (AcceptsMemberPods(scheduling, *node) && !used.contains(kube::Name(*node)))
       ++observed.free_nodes;
+    if (observed.free_nodes == kEnoughNodes) break;
   }
   return {};
 }

@@ -281,7 +281,7 @@ struct Observed {
   std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members
   // Nodes that could run members of this cluster, and those of them that take pods now and run no
   // member. They are counted only while members share a node, and for one or two members; 0: not
-  // counted.
+  // counted. The count ends at nine free nodes.
   std::int32_t member_nodes = 0;
   std::int32_t free_nodes = 0;
   RestoreSource restore;  // read only before the cluster is formed, or if it returns

@@ -222,14 +222,13 @@ Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
 }
 
 Result<std::string> UserController::FindDuplicate(const api::EtcdUser& user) {
-  const auto users =
-      TRY(ListObjects<api::EtcdUser>(cached_, resources::kEtcdUsers, user.meta.namespace_name));
+  const auto users = TRY(ListOfCluster<api::EtcdUser>(
+      cached_, resources::kEtcdUsers, user.meta.namespace_name, user.spec.cluster_ref.name));
   const auto age = [](const api::EtcdUser& one) {
     return std::tuple(one.meta.created.value_or(api::Time::max()), one.meta.name);
   };
   for (const api::EtcdUser& other : users) {
-    const bool is_same = other.spec.cluster_ref == user.spec.cluster_ref &&
-                         api::NameInEtcd(other) == api::NameInEtcd(user);
+    const bool is_same = api::NameInEtcd(other) == api::NameInEtcd(user);
     if (!is_same || other.meta.name == user.meta.name || other.meta.deleted) continue;
     if (user.meta.deleted || age(other) < age(user)) return other.meta.name;
   }

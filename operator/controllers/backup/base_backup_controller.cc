@@ -31,15 +31,12 @@ constexpr std::chrono::minutes kBaseBackupPollInterval{1};
 constexpr std::ptrdiff_t kParallelBaseBackupsMax = 8;
 
 // Most clusters have no archive and have never branched. Only their base backups and their newest
-// backup matter, and the cache finds these without a scan.
+// backup matter, so the others are not parsed.
 Result<std::vector<api::EtcdBackup>> ListRelevantBackups(kube::Reader& cached,
                                                          const api::EtcdCluster& cluster) {
   const std::string& ns = cluster.meta.namespace_name;
   if (cluster.spec.archive || model::BranchTimeOf(cluster)) {
-    return ListObjects<api::EtcdBackup>(
-        cached, resources::kEtcdBackups, ns, [&](const Json& backup) {
-          return kube::Text(backup, "/spec/clusterRef/name") == cluster.meta.name;
-        });
+    return ListOfCluster<api::EtcdBackup>(cached, resources::kEtcdBackups, ns, cluster.meta.name);
   }
   const std::string& newest = cluster.status.backup.last_successful_name;
   std::vector<api::EtcdBackup> backups;

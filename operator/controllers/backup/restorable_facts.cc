@@ -5,7 +5,7 @@
 
 #include "backup/contract/contract.h"
 #include "operator/api/etcd_restore.h"
-#include "operator/backup_plan/scheduled_runs.h"
+#include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
@@ -35,12 +35,11 @@ Status AddRenewalFacts(kube::Reader& cached, const api::EtcdBackup& backup,
   // An older quoratectl refuses --newest.
   facts.with_archive = archive && archive->store_ref == backup.spec.store_ref &&
                        model::UsesResolver(cluster.spec, {});
-  for (const auto& schedule :
-       TRY(ListObjects<api::EtcdBackupSchedule>(cached, resources::kEtcdBackupSchedules, ns))) {
+  for (const auto& schedule : TRY(ListSchedulesOf(cached, cluster))) {
     const auto& wanted = schedule.spec.verification;
     if (!wanted || wanted->mode != api::VerifyMode::kRestore || schedule.spec.suspend) continue;
     const api::Duration after = wanted->renew_after.value_or(kRenewAfterDefault);
-    if (after.count() == 0 || !backup_plan::Selects(schedule.spec, cluster)) continue;
+    if (after.count() == 0) continue;
     facts.renew_after =
         std::max(kRenewAfterMin, std::min(after, facts.renew_after.value_or(after)));
   }

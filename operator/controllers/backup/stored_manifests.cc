@@ -9,6 +9,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/controllers/listing.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/account_record.h"
 #include "operator/model/defaults_record.h"
@@ -106,9 +107,9 @@ Result<StoredManifests> MakeStoredManifests(kube::Reader& cached, const api::Etc
     if (store) items.push_back(ManifestOf(resources::kEtcdBackupStores, *store));
   }
   for (const kube::Resource& resource : {resources::kEtcdRoles, resources::kEtcdUsers}) {
-    for (const auto& object : TRY(cached.List(resource, ns, ""))) {
-      const bool is_ours = kube::Text(*object, "/spec/clusterRef/name") == cluster.meta.name;
-      if (is_ours && !kube::IsDeleting(*object)) items.push_back(ManifestOf(resource, *object));
+    for (const auto& object :
+         TRY(cached.ListByField(resource, ns, kClusterRefField, cluster.meta.name))) {
+      if (!kube::IsDeleting(*object)) items.push_back(ManifestOf(resource, *object));
     }
   }
   Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", Json::array()}};

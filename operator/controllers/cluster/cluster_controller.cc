@@ -7,14 +7,15 @@
 #include "foundation/base/log.h"
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
-#include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/cluster/data_source.h"
 #include "operator/controllers/cluster/maintenance_windows.h"
+#include "operator/controllers/cluster/step_reader.h"
 #include "operator/controllers/cluster/transitions.h"
 #include "operator/controllers/cluster/volume_protection.h"
 #include "operator/controllers/fleet_membership.h"
@@ -47,12 +48,11 @@ bool IsStepRefusal(const Error& error) {
 
 // The task that is restarting or replacing members of the cluster; nullopt: none is.
 std::optional<api::EtcdTask> FindMemberTask(kube::Reader& cached, const api::EtcdCluster& cluster) {
-  const auto is_running = [&](const Json& task) {
-    return kube::Text(task, "/spec/clusterRef/name") == cluster.meta.name &&
-           kube::Text(task, "/status/phase") == api::Word(api::TaskPhase::kRunning);
+  const auto is_running = [](const Json& task) {
+    return kube::Text(task, "/status/phase") == api::Word(api::TaskPhase::kRunning);
   };
-  auto tasks = ListObjects<api::EtcdTask>(cached, resources::kEtcdTasks,
-                                          cluster.meta.namespace_name, is_running);
+  auto tasks = ListOfCluster<api::EtcdTask>(
+      cached, resources::kEtcdTasks, cluster.meta.namespace_name, cluster.meta.name, is_running);
   if (!tasks.ok()) return std::nullopt;  // only the wording of the status depends on it
   for (api::EtcdTask& task : *tasks) {
     if (task.spec.restart || task.spec.replace) return std::move(task);
@@ -173,7 +173,12 @@ Status ClusterController::TakeStep(Pass& pass) {
   fresh = TRY(RepairHistory(live_, std::move(fresh)));
   pass = TRY(Begin(std::move(fresh)));
   pass.from_cache = false;
-  TRY(Look(pass, live_));
+  StepReader reader(live_, cached_);
+  TRY(Look(pass, reader));
+  if (HasVolumeWithoutNode(pass.observed)) {
+    reader.BypassCache();
+    TRY(Look(pass, reader));
+  }
   while (pass.plan.step()) {
     const plan::Step step = *pass.plan.step();
     const std::string name = plan::NameOf(step);
@@ -329,11 +334,7 @@ Requeue ClusterController::NextLook(const Pass& pass) const {
 
 Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster& cluster) {
   const std::string& ns = cluster.meta.namespace_name;
-  const auto schedules =
-      TRY(ListObjects<api::EtcdBackupSchedule>(cached_, resources::kEtcdBackupSchedules, ns));
-  const bool scheduled = std::ranges::any_of(schedules, [&](const auto& schedule) {
-    return backup_plan::Selects(schedule.spec, cluster);
-  });
+  const bool scheduled = !TRY(backup::ListSchedulesOf(cached_, cluster)).empty();
   const auto backups = TRY(backups_.OfCluster({ns, cluster.meta.name}));
   status::BackupSummary summary = backup::SummarizeCluster(backups, cluster, scheduled);
   summary.missing_key = TRY(backup::FindMissingKey(cached_, cluster, backups));

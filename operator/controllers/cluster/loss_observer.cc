@@ -5,8 +5,8 @@
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
-#include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/plan/choices.h"
+#include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
@@ -30,14 +30,6 @@ std::string ResolverSelector(const api::EtcdCluster& cluster) {
   return std::string(kLabelResolves) + "=" + cluster.meta.name;
 }
 
-template <typename Kind>
-Result<std::vector<Kind>> ListOfCluster(kube::Reader& reader, const kube::Resource& resource,
-                                        const api::EtcdCluster& cluster) {
-  return ListObjects<Kind>(reader, resource, cluster.meta.namespace_name, [&](const Json& object) {
-    return kube::Text(object, "/spec/clusterRef/name") == cluster.meta.name;
-  });
-}
-
 // Every store that the cluster writes to, has written to, or was restored from.
 Result<std::set<std::string>> StoresOfCluster(kube::Reader& cached, const api::EtcdCluster& cluster,
                                               const std::vector<api::EtcdBackup>& backups) {
@@ -48,10 +40,7 @@ Result<std::set<std::string>> StoresOfCluster(kube::Reader& cached, const api::E
   };
   if (cluster.spec.archive) add(*cluster.spec.archive);
   for (const api::EtcdBackup& backup : backups) add(backup.spec);
-  for (const auto& schedule : TRY(ListObjects<api::EtcdBackupSchedule>(
-           cached, resources::kEtcdBackupSchedules, cluster.meta.namespace_name))) {
-    if (backup_plan::Selects(schedule.spec, cluster)) add(schedule.spec);
-  }
+  for (const auto& schedule : TRY(backup::ListSchedulesOf(cached, cluster))) add(schedule.spec);
   const auto& bootstrap = cluster.spec.bootstrap;
   if (bootstrap && bootstrap->restore && bootstrap->restore->store_ref)
     stores.insert(bootstrap->restore->store_ref->name);
@@ -88,8 +77,10 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
     if (!IsServing(cluster)) TRY(DeleteJobs(cluster));
     return facts;
   }
-  facts.restores = TRY(ListOfCluster<api::EtcdRestore>(reader, resources::kEtcdRestores, cluster));
-  auto backups = TRY(ListOfCluster<api::EtcdBackup>(cached_, resources::kEtcdBackups, cluster));
+  facts.restores = TRY(ListOfCluster<api::EtcdRestore>(
+      reader, resources::kEtcdRestores, cluster.meta.namespace_name, cluster.meta.name));
+  auto backups = TRY(ListOfCluster<api::EtcdBackup>(
+      cached_, resources::kEtcdBackups, cluster.meta.namespace_name, cluster.meta.name));
   std::erase_if(backups, [&](const api::EtcdBackup& backup) {
     return backup.status.phase != api::BackupPhase::kCompleted || backup.meta.deleted ||
            !api::HadUid(cluster, backup.status.cluster_uid);

@@ -93,9 +93,8 @@ Result<std::string> KeptVolumes::FindReasonToKeep(const api::EtcdRestore& restor
       TRY(ReadObject<api::EtcdCluster>(reader, events_, resources::kEtcdClusters, {ns, name}));
   if (!cluster || cluster->meta.deleted)
     return std::string("you delete them, because the cluster no longer exists");
-  const auto backups = TRY(ListObjects<api::EtcdBackup>(
-      reader, resources::kEtcdBackups, ns,
-      [&](const Json& backup) { return kube::Text(backup, "/spec/clusterRef/name") == name; }));
+  const auto backups =
+      TRY(ListOfCluster<api::EtcdBackup>(reader, resources::kEtcdBackups, ns, name));
   return WhyVolumesStay(restore, *cluster, backups);
 }
 

@@ -43,12 +43,12 @@ const api::TaskAdmission* AdmissionOf(const api::EtcdTask& task, const api::Etcd
 
 Result<std::vector<std::string>> ListDisruptiveTasks(kube::Reader& cached,
                                                      const api::EtcdCluster& cluster) {
-  const auto may_disrupt = [&](const kube::Json& task) {
-    return kube::Text(task, "/spec/clusterRef/name") == cluster.meta.name &&
-           kube::Find(task, "/status/completionTime") == nullptr;
+  const auto may_disrupt = [](const kube::Json& task) {
+    return kube::Find(task, "/status/completionTime") == nullptr;
   };
-  auto listed = ListObjects<api::EtcdTask>(cached, kube::resources::kEtcdTasks,
-                                           cluster.meta.namespace_name, may_disrupt);
+  auto listed =
+      ListOfCluster<api::EtcdTask>(cached, kube::resources::kEtcdTasks, cluster.meta.namespace_name,
+                                   cluster.meta.name, may_disrupt);
   std::vector<std::string> names;
   // The operator may be newer than its CRDs and RBAC rules. In that case no task runs either.
   if (!listed.ok()) {

@@ -141,7 +141,6 @@ class CopiedMember final : public etcdclient::Client {
 };
 
 struct Cost {
-  double kibibytes = 0;   // of memory
   double idle = 0;        // ms of processor time in an hour
   double api_calls = 0;   // in an hour
   double etcd_calls = 0;  // in an hour
@@ -174,16 +173,49 @@ class Fleet {
     for (int i = 0; i < size; ++i) AddBackups(i);
   }
 
+  // Nodes as a cloud has them, with 20 labels and 50 images.
+  void AddNodes(int count) {
+    Json filling;
+    for (int i = 0; i < 50; ++i) {
+      const std::string image = "registry.example.com/team/application-" + std::to_string(i);
+      filling["status"]["images"].push_back(
+          {{"names", Json::array({image + "@sha256:" + std::string(64, 'a'), image + ":v1.2.3"})},
+           {"sizeBytes", 123456789}});
+      filling["metadata"]["labels"]["node.example.com/label-" + std::to_string(i % 20)] =
+          "eu-central-1a";
+    }
+    for (const char* type : {"MemoryPressure", "DiskPressure", "PIDPressure", "Ready"}) {
+      filling["status"]["conditions"].push_back({{"type", type},
+                                                 {"status", "True"},
+                                                 {"message", "kubelet is posting ready status"},
+                                                 {"lastTransitionTime", "2023-11-14T22:00:00Z"}});
+    }
+    for (int i = 0; i < count; ++i) {
+      const kube::ObjectRef ref{"", "worker-" + std::to_string(i)};
+      scene_.api.Put(resources::kNodes, kube::MakeObject(resources::kNodes, ref));
+      scene_.api.Mutate(resources::kNodes, ref, [&](Json& node) { node.merge_patch(filling); });
+    }
+  }
+
+  // The heap that the operator frees when it stops, in MiB. What was allocated since its start
+  // would include the simulated API server's history.
+  double MeasureMemory() {
+    Others others;
+    auto wiring = std::make_unique<Wiring>(scene_.api, scene_.clock(), random_, Options(others));
+    Run(*wiring, 2);
+    EXPECT_GE(others.etcd_calls, static_cast<std::size_t>(size_)) << "each cluster was reconciled";
+    const auto running = static_cast<double>(mallinfo2().uordblks);
+    wiring.reset();
+    return (running - static_cast<double>(mallinfo2().uordblks)) / (1 << 20);
+  }
+
   // Measures the cost of one cluster, and checks that an idle cluster is never written.
   Cost Measure() {
     Cost cost;
     Others others;
     MeasuredApi api(scene_.api, others);
-    WarmUp(api);
-    const double before = static_cast<double>(mallinfo2().uordblks);
     Wiring wiring(api, scene_.clock(), random_, Options(others));
     Run(wiring, 60);
-    cost.kibibytes = (static_cast<double>(mallinfo2().uordblks) - before) / 1024 / size_;
 
     constexpr int kMinutes = 5;
     const auto writes = scene_.api.writes();
@@ -253,16 +285,6 @@ class Fleet {
     }
   }
 
-  // The API server serializes its objects when they are first read.
-  static void WarmUp(MeasuredApi& api) {
-    for (const char* path :
-         {"/apis/quorate.dev/v1alpha1/etcdclusters", "/apis/quorate.dev/v1alpha1/etcdmembers",
-          "/apis/quorate.dev/v1alpha1/etcdbackups", "/api/v1/pods", "/api/v1/services",
-          "/api/v1/persistentvolumeclaims", "/apis/policy/v1/poddisruptionbudgets"}) {
-      EXPECT_TRUE(api.Send({.target = path}, {}).ok());
-    }
-  }
-
   WiringOptions Options(Others& others) {
     WiringOptions wiring;
     wiring.options.leader_elect = false;
@@ -294,8 +316,8 @@ class Fleet {
 
 Cost CostAmong(int clusters) {
   const Cost cost = Fleet(clusters).Measure();
-  std::cout << clusters << " clusters, each: " << cost.kibibytes << " KiB of memory, " << cost.idle
-            << " ms of processor time, " << cost.api_calls << " API calls and " << cost.etcd_calls
+  std::cout << clusters << " clusters, each: " << cost.idle << " ms of processor time, "
+            << cost.api_calls << " API calls and " << cost.etcd_calls
             << " calls to etcd in an hour, " << cost.change << " ms for a change\n";
   return cost;
 }
@@ -305,6 +327,16 @@ TEST(ManyClustersTest, AnIdleClusterCostsTheSameAmongManyAndIsNeverWritten) {
   const Cost alone = CostAmong(many / 10);
   const Cost among = CostAmong(many);
   EXPECT_LT(among.api_calls, 2 * alone.api_calls);
+}
+
+// The chart's limit is 256Mi. The rest of it is left for the program and its connections.
+TEST(ManyClustersTest, AThousandClustersAndFiveThousandNodesWouldTakeLessThan200MiB) {
+  const auto clusters = static_cast<int>(test::EnvNumber("QUORATE_CLUSTERS", 40));
+  Fleet fleet(clusters);
+  fleet.AddNodes(5 * clusters);
+  const double mebibytes = fleet.MeasureMemory();
+  std::cout << clusters << " clusters and " << 5 * clusters << " nodes: " << mebibytes << " MiB\n";
+  EXPECT_LT(mebibytes * 1000 / clusters, 200);
 }
 
 }  // namespace

@@ -67,6 +67,18 @@ class InformerTest : public testing::Test {
   Reflector reflector_;
 };
 
+TEST_F(InformerTest, ListingAgainKeepsOneCopyOfAnUnchangedObject) {
+  Put("a");
+  Settle();
+  const kube::ObjectPtr object = store_.Get({"default", "a"});
+  const auto owners = object.use_count();
+  const std::size_t reads = api_.reads();
+  SettleAfter(std::chrono::hours(9));
+  SettleAfter(std::chrono::minutes(1));
+  ASSERT_GT(api_.reads(), reads);
+  EXPECT_EQ(object.use_count(), owners);
+}
+
 TEST_F(InformerTest, ListsThenFollows) {
   Put("a");
   EXPECT_FALSE(reflector_.synced());

@@ -48,6 +48,9 @@ TEST(StoreTest, AListBySelectorEqualsAFullScan) {
       const auto listed = store.List("a", selector);
       ASSERT_EQ(std::set(listed.begin(), listed.end()), wanted) << selector << " after " << i;
     }
+    ASSERT_EQ(store.ListByField("a", "/metadata/labels/cluster", "c1"),
+              store.List("a", "cluster==c1"));
+    ASSERT_EQ(store.ListByField("", "/metadata/labels/app", ""), store.List("", "!app"));
   }
 }
 
