@@ -69,6 +69,11 @@ etcdclient::CallOptions Context::Call() const {
 Result<etcdserverpb::MemberListResponse> Context::LiveMembers(etcdclient::Client& etcd) const {
   auto list = etcd.MemberList(/*linearizable=*/true, Call());
   if (!list.ok()) return Annotate(list.error(), "list members");
+  // The address of a foreign member may lead to another cluster by now.
+  const auto& foreign = observed.outside.servers;
+  if (!foreign.empty() && list->header().cluster_id() != foreign.front().facts.cluster_id.value) {
+    return OutOfDate("the members that respond belong to another cluster");
+  }
   return list;
 }
 

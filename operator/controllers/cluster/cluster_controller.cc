@@ -155,6 +155,7 @@ Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   observed.fleet = std::move(pass.observed.fleet);
   observed.window = FindWindow(pass.cluster, Now());
   observed.disruptive_tasks = TRY(task::ListDisruptiveTasks(cached_, pass.cluster));
+  TRY(ForgetManagedSource(cached_, pass.desired, observed));
   observed.data_source = TRY(FindDataSourceFacts(cached_, pass.desired, observed));
   observed.loss = TRY(losses_.Observe(plan::View(pass.desired, observed, Now()), reader));
   pass.observed = std::move(observed);

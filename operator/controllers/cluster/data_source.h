@@ -19,4 +19,10 @@ Result<plan::DataSourceFacts> FindDataSourceFacts(kube::Reader& cached,
                                                   const plan::Desired& desired,
                                                   const plan::Observed& observed);
 
+// Removes what foreign members have answered from `observed` if they belong to another EtcdCluster,
+// so that no step can reach them. CheckDataSource alone would not do: a user can write the
+// annotation with the cluster ID, and can change what an address leads to.
+Status ForgetManagedSource(kube::Reader& cached, const plan::Desired& desired,
+                           plan::Observed& observed);
+
 }  // namespace quorate::op::controllers::cluster
