@@ -100,6 +100,10 @@ rules:
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, update, patch, delete]
+# To check that a member's next pod fits, before its current one is stopped.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 # For spec.networkPolicy.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]

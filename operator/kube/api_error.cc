@@ -98,6 +98,12 @@ Error FromStatus(const Json& body, int status, std::string_view what) {
       break;
     }
   }
+  // The admission plugin that checks owner references learns of new CRDs every 30 seconds.
+  // Only the text tells this answer from a rejection that lasts.
+  if (status == 403 && message.find("cannot find RESTMapping") != std::string::npos) {
+    return {Code::kFailedPrecondition,
+            "the API server is still loading the CRDs, which takes up to 30 seconds"};
+  }
   if (message.empty()) message = "the API server answered " + std::to_string(status);
   return Annotate(Error{code, std::move(message)}, what);
 }

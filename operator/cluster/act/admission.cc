@@ -22,6 +22,10 @@ double AmountOf(const std::string& text) {
   return static_cast<double>(ParseQuantity(text).value_or(0));
 }
 
+bool IsWithin(double amount, double limit) {
+  return amount <= limit * (1 + 1e-9);
+}
+
 // Parses the list "limits.cpu=2,pods=3" after `title` in a quota error; empty if there is none.
 Amounts ListAfter(std::string_view text, std::string_view title) {
   Amounts amounts;
@@ -63,7 +67,65 @@ double UsageOf(const Json& pod, const std::string& resource) {
   return std::max(SumOf(pod, "containers", field, name), SumOf(pod, "initContainers", field, name));
 }
 
+// False for the scopes that need more than the priority class: then the API server decides.
+bool IsInScope(const Json& pod, const std::string& scope, const Json& expression) {
+  if (scope == "NotTerminating" || scope == "NotBestEffort") return true;
+  if (scope != "PriorityClass") return false;
+  const std::string name = kube::Text(pod, "/spec/priorityClassName");
+  const std::string op = kube::Text(expression, "/operator");
+  const Json* values = kube::Find(expression, "/values");
+  if (values == nullptr) return name.empty() == (op == "DoesNotExist");
+  return (std::ranges::count(*values, Json(name)) > 0) == (op == "In");
+}
+
+bool QuotaCovers(const Json& quota, const Json& pod) {
+  const auto all = [&](const char* pointer, const auto& holds) {
+    const Json* list = kube::Find(quota, pointer);
+    return list == nullptr || std::ranges::all_of(*list, holds);
+  };
+  return all("/spec/scopes",
+             [&](const Json& scope) { return IsInScope(pod, kube::Text(scope, ""), Json()); }) &&
+         all("/spec/scopeSelector/matchExpressions", [&](const Json& expression) {
+           return IsInScope(pod, kube::Text(expression, "/scopeName"), expression);
+         });
+}
+
+// `next` lacks what admission plugins add, so this may let a pod through that is rejected later.
+// So does an operator whose chart is too old to let it list quotas. See plan/rollback.h.
+Status CheckResourceQuotas(kube::Reader& reader, const Json& present, const Json& next) {
+  const auto quotas = reader.List(resources::kResourceQuotas, kube::Namespace(next), "");
+  if (!quotas.ok()) {
+    const bool forbidden = kube::ReasonOf(quotas.error()) == kube::Reason::kForbidden;
+    return forbidden || kube::IsNotFound(quotas.error()) ? Status() : quotas.error();
+  }
+  for (const kube::ObjectPtr& quota : *quotas) {
+    if (!QuotaCovers(*quota, next)) continue;
+    auto used = kube::TextMap(*quota, "/status/used");
+    for (const auto& [name, hard] : kube::TextMap(*quota, "/status/hard")) {
+      const double needed = UsageOf(next, name);
+      const double freed = QuotaCovers(*quota, present) ? UsageOf(present, name) : 0;
+      if (needed == 0 || IsWithin(AmountOf(used[name]) - freed + needed, AmountOf(hard))) continue;
+      std::string text = "the new pod would exceed ResourceQuota " + kube::Name(*quota);
+      text.append(", which limits ").append(name).append(" to ").append(hard);
+      return Error{Code::kPermissionDenied, std::move(text)};
+    }
+  }
+  return {};
+}
+
 }  // namespace
+
+Status CheckMemoryLimit(const Json& pod) {
+  constexpr double kBytesMin = 6 << 20;  // Docker's minimum; runc itself needs most of it
+  const auto limits = kube::TextMap(pod, "/spec/containers/0/resources/limits");
+  const auto limit = limits.find("memory");
+  const double bytes = limit == limits.end() ? 0 : AmountOf(limit->second);
+  if (bytes == 0 || bytes >= kBytesMin) return {};  // 0 is no limit
+  return Error{
+      Code::kInvalidArgument,
+      "resources.limits.memory is " + limit->second +
+          ", which is too little to start a container; use the unit Mi or Gi, as in 512Mi"};
+}
 
 bool FitsInQuotaWithout(const Json& present, const std::string& refusal) {
   if (refusal.find("exceeded quota: ") == std::string::npos) return false;
@@ -75,21 +137,22 @@ bool FitsInQuotaWithout(const Json& present, const std::string& refusal) {
     const auto& [name, amount] = entry;
     if (!used.contains(name) || !limited.contains(name)) return false;
     const double after = used.at(name) - UsageOf(present, name) + amount;
-    return after <= limited.at(name) * (1 + 1e-9);
+    return IsWithin(after, limited.at(name));
   });
 }
 
 Status DryRunNextPod(const Context& context, const plan::CreatePod& successor,
                      const std::string& present_uid) {
   const Json pod = MakeMemberPod(context, successor, std::nullopt);
+  TRY(CheckMemoryLimit(pod));
   const auto asked = context.kube.Create(resources::kPods, pod, {.dry_run = true});
   if (asked.ok() || kube::IsAlreadyExists(asked.error())) return {};
   const auto present = context.kube.Get(resources::kPods, context.Ref(successor.slot));
   if (!present.ok()) return kube::IsNotFound(present.error()) ? Status() : present.error();
   if (kube::Uid(*present) != present_uid)
     return OutOfDate("pod " + successor.slot + " has been re-created");
-  if (FitsInQuotaWithout(*present, asked.error().message)) return {};
-  return asked.error();
+  if (!FitsInQuotaWithout(*present, asked.error().message)) return asked.error();
+  return CheckResourceQuotas(context.kube, *present, pod);
 }
 
 }  // namespace quorate::op::act

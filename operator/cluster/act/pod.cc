@@ -122,17 +122,21 @@ Status RecordUpdate(const Context& context, const plan::DeletePod& step) {
 // A member whose own spec Kubernetes no longer admits would stay down, although the user has
 // corrected the spec.
 plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
-  const auto is_admitted = [&](const plan::CreatePod& pod) {
-    const auto made = context.kube.Create(
-        resources::kPods, MakeMemberPod(context, pod, std::nullopt), {.dry_run = true});
+  const auto is_admitted = [&](const plan::CreatePod& candidate) {
+    const Json pod = MakeMemberPod(context, candidate, std::nullopt);
+    if (!CheckMemoryLimit(pod).ok()) return false;
+    const auto made = context.kube.Create(resources::kPods, pod, {.dry_run = true});
     if (made.ok()) return true;
     const kube::Reason reason = kube::ReasonOf(made.error());
     return reason != kube::Reason::kInvalid && reason != kube::Reason::kForbidden;
   };
-  if (step.source != plan::PodSource::kRecordedOrCurrent || is_admitted(step)) return step;
+  if (step.source != plan::PodSource::kRecordedOrCurrent) return step;
+  const plan::Desired own = plan::DesiredForPod(context.desired, context.observed, step);
+  if (own.revision == context.desired.revision || is_admitted(step)) return step;
   plan::CreatePod updated = step;
   updated.source = plan::PodSource::kCurrent;
-  return is_admitted(updated) ? updated : step;
+  // A quota may have released the member's last pod between the two dry runs.
+  return is_admitted(updated) && !is_admitted(step) ? updated : step;
 }
 
 }  // namespace
@@ -154,8 +158,10 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   // The pod waits for the Secrets that it mounts, so the next pass looks whether they are there.
   context.cert_store.Forget(context.desired.uid());
   const plan::CreatePod chosen = ChooseSource(context, step);
+  const Json pod = MakeMemberPod(context, chosen, store, second);
+  TRY(CheckMemoryLimit(pod));
   TRY(RecordPodSpec(context, *slot, chosen));
-  return context.CreateOnce(resources::kPods, MakeMemberPod(context, chosen, store, second));
+  return context.CreateOnce(resources::kPods, pod);
 }
 
 // Reads the claim again: if it is being deleted, the member's data would end with its pod. The next

@@ -198,6 +198,15 @@ std::optional<Time> UnfitDue(const View& view, const MemberView& member) {
   return since + std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
 }
 
+bool StaysRejected(const View& view, const MemberView& member) {
+  constexpr auto kQuotaReleasedWithin = std::chrono::seconds(10);
+  if (member.slot == nullptr || member.pod() != nullptr) return false;
+  const api::Condition* rejected =
+      TrueCondition(member.slot->object.status.conditions, kPodRejectedCondition);
+  return rejected != nullptr &&
+         view.now() - rejected->last_transition.value_or(view.now()) >= kQuotaReleasedWithin;
+}
+
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   std::optional<Time> due;
   const auto consider = [&](Time time) {
@@ -219,6 +228,7 @@ std::string Symptom(const MemberView& member) {
   if (volume == nullptr) return "it has no volume";
   if (volume->terminating) return "its PVC is being deleted";
   if (volume->lost) return "the PersistentVolume of its PVC is lost";
+  if (member.rejection) return "Kubernetes rejects its pod: " + member.rejection->why;
   if (pod == nullptr) return "it has no pod";
   if (pod->terminating) return "its pod is terminating";
   if (pod->node_silent_since) return "its node " + pod->node + " is unreachable";
@@ -236,7 +246,12 @@ std::string Symptom(const MemberView& member) {
     return ExitText(*pod->last_exit);
   }
   if (!pod->problem.empty()) return pod->problem;
-  if (member.server() == nullptr) return "its server is not responding";
+  if (member.server() == nullptr) {
+    if (member.starting) return "it is starting";
+    if (pod->phase != PodPhase::kPending) return "its server is not responding";
+    if (!pod->store_digest.empty()) return "its pod has not restored the backup yet";
+    return "its server container has not been created; the pod's events say why";
+  }
   return member.server()->leader.value == 0 ? "it has no leader" : "it is not in the member list";
 }
 

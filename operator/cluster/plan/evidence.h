@@ -18,6 +18,8 @@ namespace quorate::op::plan {
 
 // The condition of an EtcdMember that records since when the operator has seen it unfit.
 inline constexpr const char* kUnfitCondition = "Unfit";
+// The one that records since when Kubernetes has rejected its pod.
+inline constexpr const char* kPodRejectedCondition = "PodRejected";
 
 enum class Cause : std::uint8_t {
   kNone,
@@ -49,6 +51,9 @@ std::optional<UnfitReason> UnfitReasonOf(const MemberView& member);
 // Returns when an unfit member will count as failed; nullopt if it is fit, or the others are no
 // better.
 std::optional<Time> UnfitDue(const View& view, const MemberView& member);
+// Whether Kubernetes has rejected the member's pod for longer than a ResourceQuota needs to release
+// the previous one.
+bool StaysRejected(const View& view, const MemberView& member);
 // Returns when FailureEvidence() may change just because time passes; nullopt if it will not.
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member);
 // Returns why the member is not healthy, as far as known; for a healthy member, its

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <optional>
 
+#include "foundation/base/exit_code.h"
+#include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/gate.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/plan/update_approval.h"
@@ -78,7 +80,34 @@ bool IsGraceOver(const View& view, const MemberView& member) {
   return !since || view.now() - *since >= view.spec().repair.grace_period;
 }
 
+bool IsWithoutNode(const MemberView& member) {
+  return member.pod()->node_silent_since || (member.volume() && member.volume()->no_usable_node);
+}
+
+// Whether the current spec changes what the member's pod fails on. Members that only start again,
+// as after a reboot, must not get an update that nobody has approved.
+bool AddressesFailure(const View& view, const MemberView& member) {
+  const PodFacts& pod = *member.pod();
+  if (member.starting || IsWithoutNode(member)) return false;
+  const auto own = WithPodParts(view.desired(), PartsOfMember(view.desired(), *member.slot));
+  if (!own) return false;
+  if (pod.last_exit) {
+    if (pod.last_exit->out_of_memory) return own->spec().resources != view.spec().resources;
+    const auto code = static_cast<ExitCode>(pod.last_exit->code);
+    return code == ExitCode::kBadConfiguration || code == ExitCode::kBadCommandLine;
+  }
+  if (pod.phase != PodPhase::kPending) return false;
+  const bool other_image = pod.other_image || own->spec().image != view.spec().image;
+  return !HasSamePlacement(own->spec(), view.spec()) ||
+         (other_image && !pod.node.empty() && !pod.problem.empty());
+}
+
 }  // namespace
+
+bool HasSamePlacement(const api::ClusterSpec& one, const api::ClusterSpec& other) {
+  return one.resources == other.resources && one.scheduling == other.scheduling &&
+         one.pod == other.pod;
+}
 
 bool RestoresWithServedSpec(const Desired& desired) {
   return desired.history.last_restore.source && HasUnapprovedUpdate(desired);
@@ -112,17 +141,30 @@ bool MayRepairByUpdate(const View& view, const MemberView& member) {
   if (member.listed && !HoldsMemberData(*member.slot) && pod.server != view.spec().server) {
     return false;
   }
+  if (!view.HasQuorum() && AddressesFailure(view, member)) return true;
   if (CheckGate(view, Disruption::kUpdate, &member)) {
-    const bool node_is_the_cause =
-        pod.node_silent_since || (member.volume() && member.volume()->no_usable_node);
-    return !node_is_the_cause && IsGraceOver(view, member);
+    return !IsWithoutNode(member) && IsGraceOver(view, member);
   }
   const bool has_served_spec = pod.revision == view.desired().cluster.status.update.served;
   return !has_served_spec || !pod.created || view.now() - *pod.created >= kServedSpecStartsWithin;
 }
 
+std::string DescribeDelayedUpdate(const View& view, const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr || pod->ready || pod->terminating || member.server() != nullptr) return "";
+  if (pod->revision == view.desired().revision || member.starting || member.doomed) return "";
+  const auto since = DownSince(member);
+  if (!since || IsWithoutNode(member) || !CheckGate(view, Disruption::kUpdate, &member)) return "";
+  if (MayRepairByUpdate(view, member)) return "";
+  const auto grace = std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
+  return "; " + member.name + " gets the current spec at " + api::FormatTime(*since + grace) +
+         " (spec.repair.gracePeriod)";
+}
+
 PodSource SourceForMissingPod(const View& view, const MemberView& member) {
-  return IsGraceOver(view, member) ? PodSource::kRecordedOrCurrent : PodSource::kRecorded;
+  const bool may_update =
+      !view.HasQuorum() || StaysRejected(view, member) || IsGraceOver(view, member);
+  return may_update ? PodSource::kRecordedOrCurrent : PodSource::kRecorded;
 }
 
 }  // namespace quorate::op::plan

@@ -29,8 +29,15 @@ std::string PodPartsFor(const Desired& desired, const Observed& observed, const 
 Desired DesiredForPod(const Desired& desired, const Observed& observed, const CreatePod& step);
 
 // Whether a member that is not running gets the current spec, which may fix it. It does if the gate
-// is open, and in any case after repair.gracePeriod.
+// is open, and in any case after repair.gracePeriod. The gate protects only a cluster that serves:
+// without a quorum, a spec that changes what the member fails on applies at once.
 bool MayRepairByUpdate(const View& view, const MemberView& member);
+// "; NAME gets the current spec at TIME ..." if only the grace period keeps the member from it;
+// otherwise "".
+std::string DescribeDelayedUpdate(const View& view, const MemberView& member);
+
+// Whether the scheduler and the ResourceQuotas treat the pods of both specs alike.
+bool HasSamePlacement(const api::ClusterSpec& one, const api::ClusterSpec& other);
 
 // For a member without a pod: its recorded spec, and whether the current one may be used instead.
 PodSource SourceForMissingPod(const View& view, const MemberView& member);

@@ -6,6 +6,7 @@
 #include "foundation/base/exit_code.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/gate.h"
+#include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/plan/update_approval.h"
 #include "operator/model/served_spec.h"
@@ -56,6 +57,8 @@ bool MayBeCausedBySpec(const View& view, const MemberView& member,
   if (cause != Cause::kNone && cause != Cause::kCrashes && cause != Cause::kDataUnusable) {
     return false;
   }
+  const bool same_placement = HasSamePlacement(previous, view.spec());
+  if (member.pod() == nullptr) return !same_placement;
   const PodFacts& pod = *member.pod();
   const VolumeFacts* volume = member.volume();
   if (volume == nullptr || volume->terminating || volume->lost || pod.node_silent_since) {
@@ -63,10 +66,6 @@ bool MayBeCausedBySpec(const View& view, const MemberView& member,
   }
   const auto full = static_cast<std::int32_t>(ExitCode::kDiskFull);
   if (pod.last_exit && pod.last_exit->code == full) return false;
-  const api::ClusterSpec& current = view.spec();
-  const bool same_placement = previous.resources == current.resources &&
-                              previous.scheduling == current.scheduling &&
-                              previous.pod == current.pod;
   return !pod.node.empty() || !same_placement;
 }
 
@@ -78,7 +77,9 @@ std::string PendingBackup(const Observed& observed) {
 }
 
 // Whether the pod has had enough time or attempts to start.
-bool HasFailed(const View& view, const PodFacts& pod) {
+bool HasFailed(const View& view, const MemberView& member) {
+  if (member.pod() == nullptr) return StaysRejected(view, member);
+  const PodFacts& pod = *member.pod();
   if (pod.last_exit && pod.restarts >= kCrashes) return true;
   if (!pod.created) return false;
   const auto age = view.now() - *pod.created;
@@ -99,12 +100,16 @@ const MemberView* FindFailedCanary(const View& view) {
   const MemberView* first = nullptr;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
-    if (!Counts(view, member) || pod == nullptr) continue;
-    if (pod->revision == record.served) continue;
-    if (pod->revision != current || pod->terminating || first != nullptr) return nullptr;
+    if (!Counts(view, member) || (pod == nullptr && !member.rejection)) continue;
+    const std::string revision =
+        pod ? pod->revision
+            : DesiredForPod(view.desired(), view.observed(), {.slot = member.name}).revision;
+    if (revision == record.served) continue;
+    if (revision != current || (pod && pod->terminating) || first != nullptr) return nullptr;
     first = &member;
   }
-  if (first == nullptr || first->server() != nullptr || first->pod()->ready) return nullptr;
+  if (first == nullptr || first->server() != nullptr) return nullptr;
+  if (first->pod() && first->pod()->ready) return nullptr;
   api::ClusterSpec previous = view.spec();
   if (!model::ReadPodParts(record.served_spec, previous) || CannotRollBackTo(view, previous))
     return nullptr;
@@ -129,7 +134,7 @@ api::UpdateStatus NextUpdate(const View& view) {
     return record;
   }
   const MemberView* first = FindFailedCanary(view);
-  if (first == nullptr || !HasFailed(view, *first->pod())) return record;
+  if (first == nullptr || !HasFailed(view, *first)) return record;
   record.failed = view.desired().revision;
   record.member = first->name;
   record.reason = Symptom(*first);

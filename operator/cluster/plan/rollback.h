@@ -7,6 +7,8 @@
 // the member's pod on its own volume, and the other members are not touched. spec.update.rollback
 // can disable this; the failed spec is then tried again.
 //
+// A pod that passed its dry run (act/admission.h), but is then rejected, counts as such a failure.
+//
 // A member is never rolled back below a minor version that any member has run, because its data may
 // have changed. If the status is lost, a failed update waits for the user, as with rollback Manual.
 //

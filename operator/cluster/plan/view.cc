@@ -6,6 +6,7 @@
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/step.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -42,6 +43,20 @@ std::optional<Time> UnhealthySince(const MemberView& member, Time now) {
   const PodFacts* pod = member.pod();
   if (pod != nullptr && !pod->ready && pod->ready_changed) return pod->ready_changed;
   return now;
+}
+
+const Refusal* RejectionOf(const MemberView& member, const Observed& observed) {
+  for (const Refusal& refusal : observed.refusals) {
+    if (refusal.step == CreatePod::kName && refusal.subject == member.name) return &refusal;
+  }
+  return nullptr;
+}
+
+bool IsStarting(const PodFacts* pod, Time now) {
+  constexpr auto kUsualStartMax = std::chrono::minutes(2);
+  if (pod == nullptr || pod->ready || pod->terminating || !pod->created) return false;
+  const bool fails = pod->last_exit || !pod->problem.empty() || pod->node_silent_since;
+  return !fails && now - *pod->created < kUsualStartMax;
 }
 
 const MemberView* SuccessorOf(const MemberView& old, const std::vector<MemberView>& members) {
@@ -107,6 +122,8 @@ void View::JoinMembers() {
     member.leader = member.healthy && member.server()->leader == member.listed->id;
     member.doomed = !PendingDataLoss(member).empty();
     member.unhealthy_since = UnhealthySince(member, now_);
+    member.rejection = RejectionOf(member, observed_);
+    member.starting = IsStarting(member.pod(), now_);
   }
   for (MemberView& member : members_) {
     if (member.slot && !member.leaving) member.successor = SuccessorOf(member, members_);

@@ -34,6 +34,8 @@ struct MemberView {
   // The answer of a member without a slot; nullptr: it was not asked, or did not answer.
   const ServerFacts* outside = nullptr;
   std::optional<Time> unhealthy_since;  // only when joined and not healthy
+  const Refusal* rejection = nullptr;   // of its missing pod, in this pass; nullptr: none
+  bool starting = false;                // its pod is new and not ready yet, and shows no failure
 
   bool voter() const { return listed != nullptr && !listed->learner; }
   bool learner() const { return listed != nullptr && listed->learner; }

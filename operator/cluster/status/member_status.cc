@@ -147,6 +147,11 @@ api::MemberStatus MakeMemberStatus(const plan::Desired& desired, const plan::Obs
     } else {
       conditions.Remove(plan::kUnfitCondition);
     }
+    if (member.rejection) {
+      conditions.Set(plan::kPodRejectedCondition, true, "Refused", member.rejection->why);
+    } else {
+      conditions.Remove(plan::kPodRejectedCondition);
+    }
     status.conditions = conditions.Take();
     return status;
   }

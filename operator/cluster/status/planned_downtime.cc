@@ -13,11 +13,13 @@ namespace {
 bool ShowsFailure(const plan::View& view, const plan::MemberView& member) {
   // Its PVC may not have been restored yet.
   if (api::AwaitsAdoption(view.desired().cluster)) return false;
-  if (member.doomed || !plan::FailureEvidence(view, member).empty()) return true;
+  if (member.doomed || member.rejection || !plan::FailureEvidence(view, member).empty())
+    return true;
   const plan::PodFacts* pod = member.pod();
   if (pod == nullptr || member.healthy) return false;
   if (pod->node_silent_since) return true;
   if (pod->terminating) return false;
+  if (pod->phase == plan::PodPhase::kPending && !member.starting && !pod->starts_new) return true;
   return !pod->problem.empty() || (pod->last_exit && !pod->ready && member.server() == nullptr);
 }
 

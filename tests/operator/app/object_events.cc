@@ -96,7 +96,9 @@ std::string ObjectEvents::JumpPastRenewal() {
 
 void ObjectEvents::RetryUpdateAfterTimeJump() {
   const std::string reason = kube::Text(scene_.Cluster(), "/status/update/reason");
-  if (!time_jumped_ || reason != "its server is not responding") return;
+  const bool was_starting = reason == "its server is not responding" ||
+                            reason.starts_with("its server container has not been created");
+  if (!time_jumped_ || !was_starting) return;
   scene_.ChangeSpec([](kube::Json& spec) { spec["update"]["rollback"] = "Manual"; });
 }
 

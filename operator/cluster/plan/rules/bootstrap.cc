@@ -84,7 +84,9 @@ Verdict ComeBackSealed(const View& view) {
                                   "the member to become healthy: " + Symptom(*seed));
   }
   if (pod || seed->volume()->terminating) return std::nullopt;  // RecreatePod does it
-  return WaitIfRefused(view, kBootstrap.Act(PodOf(view, *seed), name, why));
+  CreatePod step = PodOf(view, *seed);
+  step.source = SourceForMissingPod(view, *seed);
+  return WaitIfRefused(view, kBootstrap.Act(step, name, why));
 }
 
 // Whether the spec changed after this seed was recorded, and the seed never ran because its claim

@@ -89,7 +89,9 @@ Verdict Learner(const View& view) {
                        member.name, member.name + " is being removed: " + why,
                        {"MemberRemove " + member.name, "CreateSlot for a new member"});
     }
-    return plans.WaitBriefly(view, member.name, member.name + " is a learner and is not responding",
+    const char* state =
+        member.starting ? " is joining as a learner" : " is a learner and is not responding";
+    return plans.WaitBriefly(view, member.name, member.name + state,
                              "the member to become healthy: " + Symptom(member));
   }
   return std::nullopt;

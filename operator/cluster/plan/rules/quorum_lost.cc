@@ -7,6 +7,7 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -37,6 +38,7 @@ std::string HintFor(const View& view) {
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   std::string restart = "members to restart on their volumes" + HintFor(view);
+  for (const MemberView& member : view.members()) restart += DescribeDelayedUpdate(view, member);
   if (!view.desired().history.old_members.returning.empty()) {
     const auto undo = UndoRecoveryChoice(view);
     if (!undo) return restart;
@@ -68,6 +70,24 @@ std::string DescribeLoss(const View& view, const QuorumAssessment& outlook) {
          (outlook.IsPermanentlyLost() ? "" : ", but the others are enough for a quorum");
 }
 
+// This wait outranks those of the rules whose steps were refused, so it reports for them.
+void ReportRejectedPods(const View& view, Plan& wait) {
+  for (const Refusal& refusal : view.observed().refusals) {
+    if (refusal.step != DeletePod::kName) continue;
+    wait.waiting_for = "Kubernetes to allow a new pod for " + refusal.subject + ": " + refusal.why;
+    wait.outcome = WaitingForUser();
+  }
+  for (const MemberView& member : view.members()) {
+    if (member.rejection == nullptr) continue;
+    wait.waiting_for = "Kubernetes to allow the pod of " + member.name + ", or a corrected spec";
+    if (StaysRejected(view, member)) {
+      wait.outcome = WaitingForUser();
+    } else {
+      wait.look_again = view.now() + std::chrono::seconds(1);
+    }
+  }
+}
+
 }  // namespace
 
 Verdict QuorumLost(const View& view) {
@@ -89,6 +109,8 @@ Verdict QuorumLost(const View& view) {
   // The page is named here, because the message may end with a command that users copy.
   reason += DescribeLoss(view, outlook) + "; see docs/troubleshoot/quorum-loss.md";
   Plan wait = kQuorumLost.Wait("", reason, WayOut(view, outlook));
+  const bool undoing = !view.desired().history.old_members.returning.empty();
+  if (!outlook.IsPermanentlyLost() && !undoing) ReportRejectedPods(view, wait);
   // Else enough members can come back, or they serve where the operator does not reach them.
   if (outlook.IsPermanentlyLost() && !view.list_known()) wait.outcome = WaitingForUser();
   return LossOf(view) ? OfferChoices(view, std::move(wait)) : wait;

@@ -16,6 +16,7 @@
 #include <chrono>
 
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/placement.h"
 #include "operator/cluster/plan/rollback.h"
 #include "operator/cluster/plan/rules/succession.h"
@@ -154,8 +155,9 @@ Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
     return wait;
   }
   if (evidence.empty()) {
-    Plan wait = kReplace.Wait(member.name, member.name + " is not healthy: " + Symptom(member),
-                              RecoveryOrReplacement(view, member));
+    Plan wait =
+        kReplace.Wait(member.name, member.name + " is not healthy: " + Symptom(member),
+                      RecoveryOrReplacement(view, member) + DescribeDelayedUpdate(view, member));
     wait.look_again = EvidenceDue(view, member);
     return wait;
   }

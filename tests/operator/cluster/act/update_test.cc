@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <map>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "operator/kube/resource.h"
@@ -152,19 +151,17 @@ TEST_F(UpdateTest, NewMembersAndThoseOfAnOlderOperatorGetTheServedSpec) {
   EXPECT_EQ(MembersWith("--log-level=debug"), 0);
 }
 
-TEST_F(UpdateTest, AMemberWhoseOwnSpecIsRefusedGetsTheCurrentOneAfterTheGracePeriod) {
+TEST_F(UpdateTest, AMemberWhoseOwnSpecIsRefusedGetsTheCurrentOneUnlessThatEndsSoon) {
   Begin({{"update", {{"policy", "Manual"}}}});
   LogMore();
   const std::string name = cluster_.MemberNames()[0];
-  cluster_.before_step = [&](const plan::Step& step) {  // the first pod of each attempt is its own
-    if (!std::holds_alternative<plan::CreatePod>(step)) return;
-    cluster_.api.Inject(
-        {.method = "POST", .target_part = "/pods", .status = 403, .reason = "Forbidden"});
-  };
+  cluster_.api.SetAdmission([](const kube::Resource& resource, const Json& pod) {
+    const bool is_new = resource == resources::kPods && kube::ResourceVersion(pod).empty();
+    return is_new && pod.dump().find("--log-level=debug") == std::string::npos ? "a policy" : "";
+  });
   cluster_.api.Delete(resources::kPods, {"db", name});
-  Pass(20);
+  Pass(10);
   EXPECT_TRUE(cluster_.Pod(name).is_null());
-  cluster_.clock.Advance(minutes(5));
   Pass(20);
   EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
   EXPECT_EQ(MembersWith("--log-level=debug"), 1);
