@@ -97,7 +97,8 @@ statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
   machine.write_response_bytes_max = options.max_write_response_bytes;
   machine.record_cache_bytes = budget.record_cache_bytes;
   machine.watch_round.read_bytes = budget.clients.watch_round_bytes;
-  machine.watch_round.previous_bytes_max = budget.clients.response_bytes_max / 2;
+  // A round may read such a revision again while its last copy is still being sent.
+  machine.watch_round.previous_bytes_max = budget.clients.response_bytes_max / 4;
   machine.lease_ttl_min = LeaseTtlMin(options);
   machine.lease_extension = options.election_timeout;
   machine.leases_run_out = !options.read_only;

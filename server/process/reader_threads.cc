@@ -11,6 +11,12 @@
 #include <string>
 #include <utility>
 
+// Null in a program without jemalloc.
+// NOLINTNEXTLINE(readability-identifier-naming): jemalloc's name
+extern "C" __attribute__((weak)) int mallctl(const char* name, void* old_value,
+                                             std::size_t* old_size, void* new_value,
+                                             std::size_t new_size);
+
 namespace quorate::server::process {
 namespace {
 
@@ -20,6 +26,13 @@ constexpr std::size_t kThreadsForOtherFlows = 3;
 constexpr auto kComputeTimeMin = std::chrono::microseconds(200);
 constexpr auto kComputeTimePerUnit = std::chrono::nanoseconds(200);
 constexpr auto kProbeInterval = std::chrono::milliseconds(3);
+
+// An arena keeps freed memory for some seconds, and only its own threads can reuse that. With one
+// for each reader, successive large reads would add up. Arena 0 is that of the idle main thread.
+void ShareArena() {
+  unsigned arena = 0;
+  if (mallctl != nullptr) mallctl("thread.arena", nullptr, nullptr, &arena, sizeof(arena));
+}
 
 // True also for a thread that waits for a CPU. Without /proc, every overdue job counts as blocked.
 bool IsRunnable(pid_t thread) {
@@ -65,6 +78,7 @@ std::chrono::nanoseconds ReaderThreads::longest_running() const {
 
 void ReaderThreads::Loop() {
   pthread_setname_np(pthread_self(), "reader");
+  ShareArena();
   const pid_t thread = gettid();
   // Linux changes the priority of this thread alone. If that is refused, it runs as before.
   (void)setpriority(PRIO_PROCESS, static_cast<id_t>(thread),

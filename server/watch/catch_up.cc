@@ -14,7 +14,7 @@ namespace {
 // Otherwise watchers would never catch up under constant writes.
 constexpr std::size_t kGain = 2;
 constexpr std::string_view kRevisionTooLarge =
-    "the previous values of one revision need over a quarter of this member's memory limit";
+    "the previous values of one revision need over an eighth of this member's memory limit";
 
 }  // namespace
 

@@ -11,8 +11,10 @@
 namespace quorate::server::watch {
 namespace {
 
-std::size_t BytesOf(const EventBytes& event) {
-  return event->size() + sizeof(event);
+// The watchers of a large deletion share one copy of it, as synced watchers do. A round for each
+// would make a copy for each.
+std::size_t BytesOf(const Watcher& watcher, const EventBytes& event) {
+  return (watcher.lagging ? event->size() : 0) + sizeof(event);
 }
 
 }  // namespace
@@ -22,7 +24,9 @@ EventScan::EventScan(std::span<Watcher* const> watchers,
     : history_(history), limits_(limits), upto_(history.end.value_or(history.begin) - 1) {
   watchers_.reserve(watchers.size());
   for (const Watcher* watcher : watchers) {
-    watchers_.emplace_back(*watcher).pin = nullptr;  // a pin must end on the loop
+    Watcher& copy = watchers_.emplace_back(*watcher);
+    copy.lagging = copy.pin == nullptr;
+    copy.pin = nullptr;  // a pin must end on the loop
   }
 }
 
@@ -132,7 +136,7 @@ void EventScan::EncodeRow(Row& row, std::string_view previous) {
       event = EncodeEvent(row.name.tombstone, row.record, watcher->prev_kv ? previous : "");
     }
     watcher->events.push_back(event);
-    sent_bytes_ += BytesOf(event);
+    sent_bytes_ += BytesOf(*watcher, event);
   }
 }
 
@@ -143,7 +147,9 @@ void EventScan::Shed() {
       watchers_, [](const Watcher& watcher) { return !watcher.events.empty(); });
   for (auto at = watchers_.end(); --at > first && sent_bytes_ > limits_.sent_bytes_max;) {
     if (at->events.empty()) continue;
-    for (const EventBytes& event : std::exchange(at->events, {})) sent_bytes_ -= BytesOf(event);
+    for (const EventBytes& event : std::exchange(at->events, {})) {
+      sent_bytes_ -= BytesOf(*at, event);
+    }
     matcher_.Remove(&*at);
     at->next = Revision{INT64_MAX};
     refuses_next_ = false;  // this one may be the cause

@@ -50,23 +50,30 @@ Result<bool> Round::Step(mvcc::ReadBudget& budget) {
 }
 
 Result<bool> Round::FetchPrevious(mvcc::ReadBudget& budget) {
+  if (!SelectPrevious(budget)) return false;
   while (true) {
-    SelectPrevious(budget);
-    if (previous_.empty()) return next_row_ == scan_->rows().size();
+    for (; !selected_.empty() && !previous_.full() && !budget.spent(); selected_.pop_front()) {
+      previous_.Add(selected_.front(), budget);
+    }
+    previous_.Flush(budget);
+    if (previous_.empty()) return selected_.empty();
     if (!TRY(previous_.Await(budget))) return false;
     scan_->AddPrevious(previous_.Take());
   }
 }
 
-void Round::SelectPrevious(mvcc::ReadBudget& budget) {
+bool Round::SelectPrevious(mvcc::ReadBudget& budget) {
   std::deque<EventScan::Row>& rows = scan_->rows();
-  for (; next_row_ < rows.size() && !previous_.full() && !budget.spent(); ++next_row_) {
+  for (; next_row_ < rows.size(); ++next_row_) {
+    if (budget.spent()) return false;
     EventScan::Row& row = rows[next_row_];
     const Revision revision = row.name.id.main;
-    if (previous_bytes_ > limits_.read_bytes / 2 && rows[next_row_ - 1].name.id.main != revision) {
-      scan_->EndBefore(revision);
-      next_row_ = rows.size();
-      break;
+    if (next_row_ > 0 && rows[next_row_ - 1].name.id.main != revision) {
+      selected_before_revision_ = selected_.size();
+      if (previous_bytes_ > limits_.read_bytes / 2) {
+        scan_->EndBefore(revision);
+        break;
+      }
     }
     if (!row.has_previous) continue;
     budget.Spend(kPreviousLookupCost);
@@ -75,14 +82,15 @@ void Round::SelectPrevious(mvcc::ReadBudget& budget) {
     if (!key) continue;
     row.previous_bytes = key->stamp.value_bytes();
     previous_bytes_ += row.previous_bytes;
+    selected_.push_back(*key);
     if (previous_bytes_ > limits_.previous_bytes_max) {
       scan_->Refuse(revision);
-      next_row_ = rows.size();
+      selected_.resize(selected_before_revision_);
       break;
     }
-    previous_.Add(*key, budget);
   }
-  previous_.Flush(budget);
+  next_row_ = rows.size();
+  return true;
 }
 
 }  // namespace quorate::server::watch

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <span>
 
@@ -30,7 +31,8 @@ class Round {
 
  private:
   Result<bool> FetchPrevious(mvcc::ReadBudget& budget);
-  void SelectPrevious(mvcc::ReadBudget& budget);
+  // Uses only the index, so that too much is refused before it is read. Returns true at the end.
+  bool SelectPrevious(mvcc::ReadBudget& budget);
 
   mvcc::Store& store_;
   const mvcc::HistoryCursor::Options history_;
@@ -42,6 +44,8 @@ class Round {
   const RoundLimits limits_;
   std::size_t previous_bytes_ = 0;
   std::size_t next_row_ = 0;
+  std::deque<mvcc::KeyState> selected_;  // not yet given to previous_
+  std::size_t selected_before_revision_ = 0;
 };
 
 }  // namespace quorate::server::watch

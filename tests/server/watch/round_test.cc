@@ -111,18 +111,32 @@ TEST_F(RoundTest, AWatcherThatDoesNotReadDelaysNoCompaction) {
 }
 
 TEST_F(RoundTest, OnlyTheWatcherThatWantsTooManyPreviousValuesIsCanceled) {
-  Limit({.previous_bytes_max = 5000});
-  for (const char* key : {"a", "b", "c", "d"}) Put(key, std::string(2000, 'v'));
+  Limit({.previous_bytes_max = 500'000});
+  for (const char* key : {"a", "b", "c", "d"}) Put(key, std::string(200'000, 'v'));
   hub_->Create(stream_, {.key = "a", .range_end = "z", .prev_kv = true});
   hub_->Create(stream_, {.key = "a", .range_end = "z"});
   hub_->Create(stream_, {.key = "c", .prev_kv = true});
   Heard();
   DeleteAllAsLarge();
+  int jobs = 0;
+  while (Step()) {
+    while (pool_.RunOne()) ++jobs;
+  }
+  EXPECT_EQ(jobs, 2) << "only the scan and the encoding";
   CatchUp();
   EXPECT_THAT(Heard().at(0), testing::StartsWith("w0 canceled @0 compacted 7"));
   ASSERT_EQ(sink_.events.size(), 5U);
-  EXPECT_EQ(sink_.events.back().prev_kv().value().size(), 2000U);
+  EXPECT_EQ(sink_.events.back().prev_kv().value().size(), 200'000U);
   EXPECT_EQ(hub_->watcher_count(), 2U);
+}
+
+TEST_F(RoundTest, TheWatchersOfALargeDeletionShareOneRound) {
+  Limit({.sent_bytes_max = 1000});
+  Put("a", std::string(2000, 'v'));
+  for (int i = 0; i < 6; ++i) hub_->Create(stream_, {.key = "a", .prev_kv = true});
+  DeleteAllAsLarge();
+  ASSERT_TRUE(hub_->CatchUp(1000).ok());
+  EXPECT_EQ(sink_.events.size(), 6U);
 }
 
 }  // namespace
