@@ -75,7 +75,7 @@ quorate_e2e_test(operator_killed TIMEOUT 2400 COST 246 OPERATOR stops)
 quorate_e2e_test(image TIMEOUT 900 COST 101)
 quorate_e2e_test(own_storage TIMEOUT 900 COST 199 LOCKS second_cluster)
 quorate_e2e_test(local_cluster TIMEOUT 900 COST 198 LOCKS second_cluster)
-quorate_e2e_test(no_collisions TIMEOUT 900 COST 197)
+quorate_e2e_test(no_collisions TIMEOUT 900 COST 197 LOCKS second_cluster)  # a new cluster would take the network that it frees
 
 # The long ones: tests/run.sh --slow e2e
 foreach(case large_restore random_operations many_clusters operator_timings upgrade upgrade_0_2 nodes second_store release olm
