@@ -157,8 +157,11 @@ void Admin::MoveLeader(MemberId to) {
 void Admin::Backup(MemberId id, Time lasts) {
   Member* member = cluster_.Find(id);
   if (!member->up()) return;
-  const LogIndex applied = member->machine().backend().position().index;
-  auto source = member->machine().OpenSnapshot();
+  // The backend has a large deletion before it is applied, and a snapshot must not show it yet.
+  auto& machine = member->machine();
+  const LogIndex applied =
+      (machine.InEntry() ? machine.applier().position() : machine.backend().position()).index;
+  auto source = machine.OpenSnapshot();
   if (!source.ok()) return;
   ReadBackup(*member, member->Hold(std::move(*source)), applied, lasts);
 }
