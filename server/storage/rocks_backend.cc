@@ -1,7 +1,6 @@
 #include "server/storage/rocks_backend.h"
 
 #include <rocksdb/utilities/checkpoint.h>
-#include <rocksdb/version.h>
 
 #include <algorithm>
 #include <array>
@@ -446,7 +445,7 @@ Result<std::unique_ptr<Reader>> OpenRocksReader(const std::string& path) {
 }
 
 std::string RocksFileFormat() {
-  return "rocksdb-" + std::to_string(ROCKSDB_MAJOR) + "." + std::to_string(ROCKSDB_MINOR) + "/1";
+  return "rocksdb-7.8/1";
 }
 
 }  // namespace quorate::server::storage

@@ -68,7 +68,9 @@ rocksdb::BlockBasedTableOptions TableOptions(std::shared_ptr<rocksdb::Cache> cac
   // A block ends with the row that crosses this size, so reading a Kubernetes object of several
   // kilobytes decompresses little else.
   table.block_size = 4 << 10;
+  // The file format is that of RocksDB 7.8, whatever the library's defaults are: RocksFileFormat.
   table.format_version = 5;
+  table.checksum = rocksdb::kXXH3;
   table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
   // An open file keeps its index and filter in memory, about 0.2% of the data. In the block cache
   // they would compete with the rows, and a miss would read a whole index.
