@@ -84,7 +84,8 @@ void ScanKeySpace(const State& state, const quoratepb::KeySpaceRequest& request,
 
 void PrefixMetrics::Collect(const State& state, Exposition& out) {
   // Scrapes are not authenticated, and prefixes are parts of keys.
-  if (!state.limits.prefix_metrics.value_or(!state.tokens->enabled())) return;
+  const bool keys_are_public = !state.tokens->enabled() && !state.limits.client_cert_auth;
+  if (!state.limits.prefix_metrics.value_or(keys_are_public)) return;
   Refresh(state);
   if (!last_.has_other()) return;
   for (const quoratepb::PrefixUsage& usage : last_.prefixes()) {

@@ -309,8 +309,8 @@ const auto kFlags = std::to_array<Flag>({
           "log \"request stats\" for a unary request that takes longer",
           SetDuration<&O::warning_unary_request_duration>),
     Works("quorate-prefix-metrics", kLogs, "auto",
-          "export the largest key prefixes as metrics: on, off, or auto, which is on while "
-          "authentication is disabled",
+          "export the largest key prefixes as metrics: on, off, or auto, which is off with "
+          "authentication or --client-cert-auth",
           SetPrefixMetrics),
 
     Works("compaction-batch-limit", kTuning, "1000",

@@ -121,6 +121,17 @@ class TopTest(MembersTest):
         self.assertIn("user name is empty", self.run_ctl("top").stderr)
         self.assertNotIn("quorate_prefix", http("/metrics")[1])
 
+    def test_with_client_certificates_the_metrics_name_no_prefix(self):
+        for member, flags in ((1, ["--quorate-prefix-metrics=on"]), (2, [])):
+            self.start_member(member, 2, "--client-cert-auth", *flags)
+        self.await_member(1)
+        self.await_member(2)
+        self.ctl("put", "/customers/acme/plan", "gold")
+        self.ctl("get", "/customers/acme/plan", member=2)
+        http("/metrics", member=2)  # would start a count
+        eventually(lambda: "/customers/" in http("/metrics")[1])
+        self.assertNotIn("/customers/", http("/metrics", member=2)[1])
+
     def test_a_watcher_that_does_not_read_is_named(self):
         self.start()
         with socket.create_connection(("127.0.0.1", 12379)) as stalled:
