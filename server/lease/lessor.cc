@@ -62,7 +62,7 @@ Result<std::int64_t> Lessor::Grant(LeaseId id, std::int64_t ttl, storage::Batch&
   Lease& lease = leases_[id];
   lease.ttl = std::max(ttl, options_.ttl_min);
   const auto bucket = std::bit_width(static_cast<std::uint64_t>(lease.ttl - 1));
-  ++counts_.ttls[std::min<std::size_t>(bucket, LeaseCounts::kTtlBuckets)];
+  ++counts_.ttls[std::min(static_cast<std::size_t>(bucket), LeaseCounts::kTtlBuckets)];
   counts_.ttl_sum += static_cast<double>(lease.ttl);
   if (primary_) Schedule(id, lease, clock_.Now() + std::chrono::seconds(lease.ttl));
   StoreRow(id, lease.ttl, 0, batch);
