@@ -1,17 +1,20 @@
 # One image holds all of Quorate: the server, the command line, the operator.
 #
 #   docker build -t quorate .                        builds everything inside
-#   docker build -t quorate --target prebuilt .      takes the programs of build/release/bin (made on Debian 12)
+#   docker build -t quorate --target prebuilt .      takes the programs of build/release/bin
 #
+# Programs that were compiled on Debian 12 need --build-arg BASE=docker.io/library/debian:bookworm-slim.
 # deploy/image.sh does the latter with buildah, without a registry. Runs as 65532, with a read-only root file system.
-ARG BASE=docker.io/library/debian:bookworm-slim
+ARG BASE=docker.io/library/debian:trixie-slim
 
 # runtime: the libraries that our programs load (object stores load libcurl), a user, and the programs' other names.
 FROM ${BASE} AS runtime
-RUN apt-get update -q \
- && apt-get install -q -y --no-install-recommends ca-certificates tzdata \
-      libbz2-1.0 libc-ares2 libcpprest2.10 libcurl4 libfmt9 liblz4-1 libnghttp2-14 libprometheus-cpp-core1.0 \
-      libcctz2 libpugixml1v5 libre2-9 libsnappy1v5 libspdlog1.10 libssl3 libstdc++6 libyaml-cpp0.7 libzstd1 \
+RUN . /etc/os-release \
+ && if [ "$VERSION_ID" = 12 ]; then set libc-ares2 libcctz2 libcurl4 libfmt9 libre2-9 libspdlog1.10 libssl3 libyaml-cpp0.7; \
+    else set libcares2 libcctz2.4 libcurl4t64 libfmt10 libre2-11 libspdlog1.15 libssl3t64 libyaml-cpp0.8 tzdata-legacy; fi \
+ && apt-get update -q \
+ && apt-get install -q -y --no-install-recommends "$@" ca-certificates tzdata libbz2-1.0 libcpprest2.10 liblz4-1 \
+      libnghttp2-14 libprometheus-cpp-core1.0 libpugixml1v5 libsnappy1v5 libstdc++6 libzstd1 \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/log/* /usr/share/doc/* /usr/share/man/* \
       /usr/share/locale/* /usr/share/info/* /tmp/*
 RUN echo 'quorate:x:65532:65532:Quorate:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \

@@ -83,9 +83,13 @@ spec:
                 || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
                 || (has(self.spec.bootstrap.restore.newest) && self.spec.bootstrap.restore.newest)
+                || (!(has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore)) && has(oldSelf.status.reached)
+                && has(oldSelf.status.reached.restoreSource) && oldSelf.status.reached.restoreSource
+                == (has(self.spec.bootstrap.restore.backupRef) ? self.spec.bootstrap.restore.backupRef.name
+                : has(self.spec.bootstrap.restore.path) ? self.spec.bootstrap.restore.path : ''))
               message: >-
-                bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore to restore this
-                cluster from a backup
+                bootstrap.restore cannot be added or changed once the cluster is formed; use an EtcdRestore to restore
+                this cluster from a backup
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.migrateFrom) ? has(self.spec.bootstrap)
@@ -109,6 +113,9 @@ spec:
                 oldSelf.spec.version].exists(from, int(self.spec.version.split('.')[0]) == int(from.split('.')[0])
                 && int(self.spec.version.split('.')[1]) >= int(from.split('.')[1])
                 && int(self.spec.version.split('.')[1]) <= int(from.split('.')[1]) + 1)
+                || (has(oldSelf.status.reached) && has(oldSelf.status.reached.version)
+                && self.spec.version.split('.')[0] == oldSelf.status.reached.version.split('.')[0]
+                && int(self.spec.version.split('.')[1]) < int(oldSelf.status.reached.version.split('.')[1]))
               fieldPath: .spec.version
               message: >-
                 version can be upgraded by only one minor version at a time, and cannot be downgraded below a minor
@@ -142,6 +149,7 @@ spec:
                 || !has(self.spec.storage.size) || !has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.size)
                 || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) == 0
                 || has(self.spec.storage.autoGrow)
+                || (has(oldSelf.status.reached) && has(oldSelf.status.reached.storageSize))
                 || quantity(string(self.spec.storage.size)).compareTo(quantity(has(oldSelf.status.volumeSize) ?
                 oldSelf.status.volumeSize : string(oldSelf.spec.storage.size))) >= 0
               fieldPath: .spec.storage.size
@@ -261,7 +269,7 @@ spec:
                   type: string
                   description: >-
                     Server version, such as 0.2.0, or 3.6.5 with server Etcd. A change starts a rolling update, with the
-                    leader last. You can revert it as long as no member has run the new minor version.
+                    leader last. Once a member has run a minor version, a lower one is ignored.
                   maxLength: 64
                   pattern: ^(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})(-[0-9A-Za-z.-]+)?$
                 image:
@@ -347,7 +355,7 @@ spec:
                         Size of each volume, as a quantity such as 8Gi or a number of bytes. The minimum is 64Mi, but
                         less than 256Mi leaves little or no space for data. You can increase it while the cluster runs.
                         The volumes are then expanded or, if their StorageClass does not set allowVolumeExpansion, the
-                        members are replaced one at a time by members with larger volumes.
+                        members are replaced one at a time by members with larger volumes. Volumes never shrink.
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                       default: 8Gi
@@ -749,6 +757,43 @@ spec:
                         - Auto
                         - 'Off'
                         - Manual
+                inheritedMetadata:
+                  title: InheritedMetadata
+                  type: object
+                  description: >-
+                    Labels and annotations for every object that the operator creates for this cluster, including PVCs,
+                    Secrets and backup pods. A change restarts nothing. A key that the operator or another field sets
+                    keeps that value.
+                  properties:
+                    labels:
+                      type: object
+                      description: The labels.
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                          message: >-
+                            inherited labels must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and
+                            underscores, with a letter or digit at both ends; correct the key or the value
+                      additionalProperties:
+                        type: string
+                        maxLength: 253
+                    annotations:
+                      type: object
+                      description: The annotations.
+                      maxProperties: 64
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: >-
+                            inherited annotations must have valid Kubernetes keys, such as example.com/owner; correct
+                            the key
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                 pod:
                   title: PodSpec
                   type: object
@@ -760,10 +805,13 @@ spec:
                       description: Additional labels of the member pods.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            pod labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
-                            another prefix
+                            pod labels under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
@@ -779,10 +827,13 @@ spec:
                       description: Additional annotations of the member pods.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            pod annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
-                            choose another prefix
+                            pod annotations under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
@@ -841,10 +892,12 @@ spec:
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: >-
-                                self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                                self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                                'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                                'app.kubernetes.io/managed-by']))
                               message: >-
-                                service labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
-                                choose another prefix
+                                service labels under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                                managed-by, are reserved for the operator; choose another key
                             - rule: >-
                                 self.all(key,
                                 key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
@@ -861,10 +914,12 @@ spec:
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: >-
-                                self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                                self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                                'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                                'app.kubernetes.io/managed-by']))
                               message: >-
-                                service annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the
-                                operator; choose another prefix
+                                service annotations under quorate.dev/, and app.kubernetes.io/name, instance, component
+                                and managed-by, are reserved for the operator; choose another key
                             - rule: >-
                                 self.all(key,
                                 key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
@@ -1144,10 +1199,13 @@ spec:
                       description: Additional labels of the Secret.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            Secret labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
-                            another prefix
+                            Secret labels under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
@@ -1163,10 +1221,13 @@ spec:
                       description: Additional annotations of the Secret, for example for a tool that copies Secrets.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            Secret annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
-                            choose another prefix
+                            Secret annotations under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
@@ -1270,6 +1331,11 @@ spec:
                         What to do with PVCs left by an earlier cluster of the same name. true reuses their data; if
                         there are no such PVCs, restore applies if it is set. false leaves them untouched. If the field
                         is unset and such PVCs exist, the operator waits for you to set it.
+                    adoptIfPresent:
+                      type: boolean
+                      description: >-
+                        While adopt is unset, reuses such PVCs if there are any, and otherwise creates the cluster as
+                        usual. Unlike adopt, it does not wait for PVCs that have yet to be restored.
                     migrateFrom:
                       title: MigrateSpec
                       type: object
@@ -1721,12 +1787,12 @@ spec:
                 newestVersion:
                   type: string
                   description: >-
-                    The highest version that any member has ever run. spec.version cannot go below its minor version.
+                    The highest version that any member has ever run.
                   maxLength: 64
                 volumeSize:
                   type: string
                   description: >-
-                    The largest requested size that a member's volume has reached. spec.storage.size cannot go below it.
+                    The largest requested size that a member's volume has reached.
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 defaults:
@@ -2200,6 +2266,38 @@ spec:
                       type: string
                       format: date-time
                       description: When the alarm was last disarmed, so that writes were accepted again.
+                reached:
+                  title: ReachedStatus
+                  type: object
+                  description: >-
+                    The values of earlier specs that cannot be undone. If the spec goes back behind one, as in a Helm
+                    rollback, the cluster keeps that value, and the condition SpecPartlyIgnored says so.
+                  properties:
+                    storageSize:
+                      type: string
+                      description: The largest spec.storage.size that a volume has reached.
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    version:
+                      type: string
+                      description: The last spec.version of the highest minor version that Quorate's server has run.
+                      maxLength: 64
+                    imageRepository:
+                      type: string
+                      description: The spec.image.repository of that version.
+                      maxLength: 512
+                    imageTag:
+                      type: string
+                      description: The spec.image.tag of that version.
+                      maxLength: 128
+                    imageDigest:
+                      type: string
+                      description: The spec.image.digest of that version.
+                      maxLength: 71
+                    restoreSource:
+                      type: string
+                      description: The path or the backup name in the spec.bootstrap.restore that created the cluster.
+                      maxLength: 512
                 growth:
                   title: GrowthStatus
                   type: object

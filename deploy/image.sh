@@ -4,7 +4,7 @@
 # Usage: deploy/image.sh [--tag REFERENCE] [--arch ARCH] [--bin DIR] [--output FILE.tar] [--load NAME | --no-load]
 #        deploy/image.sh --base
 #
-#   --tag      image name (default quorate.dev/quorate:VERSION, with the version in CMakeLists.txt)
+#   --tag      image name (default quorate.invalid/quorate:VERSION, with the version in CMakeLists.txt)
 #   --arch     amd64 or arm64 (default: that of this machine). On amd64, the image for arm64 is built with qemu
 #   --bin      directory with quorate-server, quoratectl and quorate-operator (default build/release/bin)
 #   --output   path of the image archive (default: in the image cache)
@@ -12,9 +12,9 @@
 #   --fresh    uses no cached image or layer, and installs Debian's updates into the new base image
 #   --base     only prepares the Debian base image, which does not need Quorate's programs
 #
-# Builds the Dockerfile's target "prebuilt" with buildah, without a daemon or a registry. The Debian base image is
-# pulled once, or created with debootstrap if no registry is reachable. Does nothing if the programs and the Dockerfile
-# have not changed. Needs root.
+# Builds the Dockerfile's target "prebuilt" with buildah, without a daemon or a registry. The base image is this
+# machine's Debian release, whose libraries the programs need. It is pulled once, or created with debootstrap if no
+# registry is reachable. Does nothing if the programs and the Dockerfile have not changed. Needs root.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -26,9 +26,10 @@ ROOT=$(cd "$HERE/.." && pwd)
 
 CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}
 IMAGES=$CACHE/images
-BASE=docker.io/library/debian:bookworm-slim
+SUITE=$(debian_suite 2>/dev/null || true)
+BASE=docker.io/library/debian:$SUITE-slim
 VERSION=$(sed -n "s/^project(quorate VERSION \([0-9.]*\).*/\1/p" "$ROOT/CMakeLists.txt")
-TAG=quorate.dev/quorate:$VERSION
+TAG=quorate.invalid/quorate:$VERSION
 BIN=$ROOT/build/release/bin
 PROGRAMS=(quorate-server quoratectl quorate-operator)
 CLUSTER=default
@@ -60,11 +61,8 @@ make_base() {
     return 0
   fi
   say "base image: no registry is reachable; creating a minimal Debian with debootstrap (once, about a minute)"
-  local tree=$IMAGES/debian container archives
-  rm -rf "$tree"
-  archives=$(debian_archives)
-  logged "debootstrap" debootstrap --arch="$ARCH" --variant=minbase bookworm "$tree" "$(awk '$3 == "bookworm" {print $2; exit}' <<<"$archives")"
-  [ -z "$archives" ] || printf '%s\n' "$archives" >"$tree/etc/apt/sources.list"
+  local tree=$IMAGES/debian container
+  logged "debootstrap" bootstrap_debian "$SUITE" "$tree" --arch="$ARCH"
   rm -rf "$tree"/var/cache/apt/* "$tree"/var/lib/apt/lists/* "$tree"/usr/share/{doc,man,locale,info}/* "$tree"/var/log/*
   printf 'path-exclude /usr/share/%s/*\n' doc man locale info >"$tree/etc/dpkg/dpkg.cfg.d/slim"
   rm -f "$tree/etc/resolv.conf" "$tree/etc/hostname"
@@ -108,7 +106,8 @@ build() {
   fi
   stage
   make_base
-  logged "building the image" buildah_here bud --arch "$ARCH" --pull-never --layers --target prebuilt --build-arg BIN=bin -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
+  logged "building the image" buildah_here bud --arch "$ARCH" --pull-never --layers --target prebuilt --build-arg BIN=bin \
+    --build-arg "BASE=$BASE" -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
   rm -f "$OUTPUT" "$OUTPUT.key"
   logged "writing the image archive" buildah_here push "$TAG" "docker-archive:$OUTPUT:$TAG"
   buildah_here rmi --prune --force >/dev/null 2>&1 || true  # last time's image; layers of this one stay

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # quickstart.sh: builds Quorate, starts a local Kubernetes, installs the operator and creates a three-member cluster.
 #
-# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            use a local Kubernetes (needs root on Debian 12)
+# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            use a local Kubernetes (needs root on Debian 12 or 13)
 #        deploy/quickstart.sh --cluster current --image REFERENCE  use the current context of your kubeconfig
 #        deploy/quickstart.sh operator [...]                       install the operator, but create no EtcdCluster
 #        deploy/quickstart.sh down [--cluster current]             remove what this script created
@@ -116,16 +116,9 @@ refuse_foreign_objects() {
     die "this script did not create the EtcdCluster demo, and leaves it alone; switch your context to another namespace"
 }
 
-# Members take their tag from spec.version unless the spec names another, which cannot be latest.
 demo_manifest() {
-  local tag=${IMAGE##*:} spec=""
-  case $tag in
-    '' | "$VERSION") ;;
-    latest) say "members cannot use the tag latest, so they pull ${IMAGE%:*}:$VERSION" ;;
-    *) spec="image: {tag: '$tag'}" ;;
-  esac
   "$KUBECTL" patch --local -f "$HERE/examples/cluster.yaml" --type merge -o json \
-    -p "metadata: {annotations: {created-by: $CREATOR}}"$'\n'"spec: {$spec}"
+    -p "metadata: {annotations: {created-by: $CREATOR}}"
 }
 
 prepare_local() {
@@ -252,7 +245,6 @@ prepare() {
 
 operator() {
   prepare
-  [[ -z $IMAGE || $IMAGE == *":$VERSION" ]] || say "members pull ${IMAGE%:*}:$VERSION, unless their cluster sets spec.image.tag"
   tell_phases
 }
 

@@ -118,6 +118,7 @@ func list[T any](ctx context.Context, c *client, r resource, selector string) ([
 
 // create returns the name of the new object. Unknown fields are errors, so that an older CRD cannot drop a setting.
 func (c *client) create(ctx context.Context, r resource, manifest map[string]any) (string, error) {
+	inheritMetadata(ctx, c, manifest)
 	return post(ctx, c.request("POST", r), manifest)
 }
 

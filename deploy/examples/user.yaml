@@ -36,7 +36,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: list
-      image: quorate.dev/quorate:0.4.0
+      image: quorate.invalid/quorate:0.4.0
       command: [etcdctl, get, --prefix, --keys-only, /orders/]
       env:
         - name: ETCDCTL_ENDPOINTS

@@ -8,6 +8,20 @@ debian_archives() {
   apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(CODENAME)' | awk '$1 == "Debian" {print "deb", $2, $3, "main"}' | sort -u
 }
 
+# debian_suite: prints the code name of this machine's Debian, such as trixie.
+debian_suite() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
+
+# bootstrap_debian SUITE DIRECTORY [OPTION...]: installs a minimal Debian from the archives that this machine uses.
+bootstrap_debian() {
+  local suite=$1 tree=$2 archives
+  shift 2
+  archives=$(debian_archives | sed "s/ $(debian_suite)/ $suite/")
+  rm -rf "$tree"
+  debootstrap --variant=minbase "$@" "$suite" "$tree" "$(awk -v suite="$suite" '$3 == suite {print $2; exit}' <<<"$archives")" ||
+    return
+  [ -z "$archives" ] || printf '%s\n' "$archives" >"$tree/etc/apt/sources.list"
+}
+
 # enable_arm64_emulation: lets the kernel run arm64 programs with qemu. On a machine with systemd, installing
 # qemu-user-static has done that already.
 enable_arm64_emulation() {

@@ -13,22 +13,22 @@ metadata:
   name: quorate-operator
   namespace: quorate-system
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: quorate-operator
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 rules:
 # To check whether a member's node still exists.
 - apiGroups: [""]
@@ -126,14 +126,14 @@ kind: ClusterRole
 metadata:
   name: quorate-operator-view
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    app.kubernetes.io/version: 0.4.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [quorate.dev]
   resources: [etcdclusters, etcdmembers, etcdbackupstores, etcdbackups, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]
@@ -145,13 +145,13 @@ kind: ClusterRole
 metadata:
   name: quorate-operator-edit
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+    app.kubernetes.io/version: 0.4.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
+    rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: [quorate.dev]
   resources: [etcdclusters, etcdbackupstores, etcdbackups, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]
@@ -165,11 +165,11 @@ kind: ClusterRoleBinding
 metadata:
   name: quorate-operator
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -179,22 +179,25 @@ subjects:
   name: quorate-operator
   namespace: quorate-system
 ---
-# The Lease for leader election.
+# The Lease for leader election, and the operator's own pod, whose image and pull Secrets other pods get.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: quorate-operator
   namespace: quorate-system
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get, create, update, patch]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -202,11 +205,11 @@ metadata:
   name: quorate-operator
   namespace: quorate-system
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -222,11 +225,11 @@ metadata:
   name: quorate-operator-metrics
   namespace: quorate-system
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 spec:
   selector:
     app.kubernetes.io/name: quorate-operator
@@ -242,11 +245,11 @@ metadata:
   name: quorate-operator
   namespace: quorate-system
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 spec:
   replicas: 1
   revisionHistoryLimit: 3
@@ -257,11 +260,11 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: quorate-operator
-        app.kubernetes.io/instance: quorate-operator
-        app.kubernetes.io/version: "0.4.0"
         app.kubernetes.io/component: operator
+        app.kubernetes.io/instance: quorate-operator
+        app.kubernetes.io/name: quorate-operator
         app.kubernetes.io/part-of: quorate
+        app.kubernetes.io/version: 0.4.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -276,11 +279,11 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: quorate.dev/quorate:0.4.0
+        image: quorate.invalid/quorate:0.4.0
         imagePullPolicy: IfNotPresent
         command: [/usr/local/bin/quorate-operator]
         args:
-        - --server-image-repository=quorate.dev/quorate
+        - --server-image-repository=quorate.invalid/quorate
         - --log-level=info
         - --leader-elect-name=quorate-operator
         env:
@@ -324,11 +327,11 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: quorate-operator-protection
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -342,16 +345,59 @@ spec:
     messageExpression: "'etcdcluster ' + oldObject.metadata.name + ' is protected; set spec.deletionProtection to false first'"
     reason: Forbidden
 ---
+# Stops helm uninstall of such a cluster before it deletes anything: operator/controllers/cluster/uninstall_guard.h.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: quorate-operator-uninstall
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
+    app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    objectSelector:
+      matchLabels: {app.kubernetes.io/managed-by: quorate-operator, app.kubernetes.io/component: deletion-protection}
+    resourceRules:
+    - apiGroups: [policy]
+      apiVersions: ["*"]
+      operations: [DELETE]
+      resources: [poddisruptionbudgets]
+  validations:
+  # The operator and the garbage collector name the object's UID, and Helm does not.
+  - expression: has(request.options.preconditions)
+    messageExpression: >-
+      'etcdcluster ' + oldObject.metadata.labels['quorate.dev/cluster'] +
+      ' is protected, so nothing was deleted; upgrade the release with spec.deletionProtection=false first'
+    reason: Forbidden
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: quorate-operator-protection
   labels:
-    app.kubernetes.io/name: quorate-operator
-    app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
 spec:
   policyName: quorate-operator-protection
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: quorate-operator-uninstall
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
+    app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.4.0
+spec:
+  policyName: quorate-operator-uninstall
   validationActions: [Deny]

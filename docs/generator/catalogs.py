@@ -22,7 +22,7 @@ from .page import (
 )
 
 # Strings with the prefix of our keys that are something else: the API version, the image and the source of events.
-NOT_KEYS = {"quorate.dev/v1alpha1", "quorate.dev/quorate", "quorate.dev/operator"}
+NOT_KEYS = {"quorate.dev/v1alpha1", "quorate.dev/operator"}
 # Set("Type", or SetCondition(object, kType,
 SET_CONDITION = re.compile(r'(?:\.Set\(|\bSetCondition\(\w+, )\s*(?:"([A-Z]\w+)"|(?:\w+::)*(k[A-Z]\w+)),')
 CAMEL_CASE_STRING = re.compile(r'"([A-Z][a-z]\w+)"')

@@ -8,7 +8,7 @@ replicas: 3
 version: ""
 
 storage:
-  # The size of each member's volume. It can grow, but not shrink.
+  # The size of each member's volume. Volumes do not shrink, so a smaller size than before is ignored.
   size: 8Gi
   # The StorageClass of the volumes. If it is empty, the default class is used.
   storageClassName: ""
@@ -52,9 +52,9 @@ backup:
 
 # Any other fields of the EtcdCluster's spec. They take precedence over the values above, and null unsets one.
 spec: {}
-# Additional labels of all objects of the release.
+# Additional labels of all objects of the release, and of those that the operator creates for it.
 commonLabels: {}
-# Additional annotations of all objects of the release.
+# Additional annotations of the same objects.
 commonAnnotations: {}
 # Whether global.imageRegistry, global.imagePullSecrets and global.storageClass apply. By default they do if Helm can
 # see that the cluster is new or uses them already. With helm template or Argo CD it cannot, so set true.

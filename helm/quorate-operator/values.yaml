@@ -1,14 +1,16 @@
 image:
   # The operator's image repository. Members use it too, with their cluster's spec.version as the tag, unless
-  # server.repository or the cluster's spec.image is set.
-  repository: quorate.dev/quorate
-  # The operator's image tag. If it is empty, the chart's appVersion is used.
+  # server.repository or the cluster's spec.image is set. In a checkout it is a placeholder that no registry serves.
+  repository: quorate.invalid/quorate
+  # The operator's image tag. If it is empty, the chart's appVersion is used. New pods of the operator's version get
+  # this tag or digest too.
   tag: ""
   # The operator's image digest (sha256:...). It takes precedence over the tag.
   digest: ""
   # The pull policy of the operator's image: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
-# Secrets for pulling the operator's image, as a list of {name: SECRET}.
+# Secrets for pulling the operator's image, as a list of {name: SECRET}. The pods of a cluster use the Secrets of these
+# names in their own namespace, if they exist.
 imagePullSecrets: []
 
 server:
@@ -100,6 +102,10 @@ resources:
   limits:
     memory: 256Mi
 
+# Additional labels of all objects of the release, except the CRDs.
+commonLabels: {}
+# Additional annotations of the same objects.
+commonAnnotations: {}
 # Additional labels for the operator's pods.
 podLabels: {}
 # Annotations for the operator's pods.

@@ -61,6 +61,9 @@ class Accounts {
   // password if that fails. A login appends to etcd's log, so avoid it on every reconcile.
   Result<std::vector<std::string>> EnsureUser(const Account& account, bool verify_password);
   Status RemoveUser(const std::string& name);
+  Status Remove(AccountKind kind, const std::string& name) {
+    return kind == AccountKind::kUser ? RemoveUser(name) : RemoveRole(name);
+  }
 
  private:
   enum class Credential { kRight, kWrong, kOtherKind };

@@ -24,7 +24,7 @@ add_custom_target(quorate_api_types DEPENDS ${outputs})
 
 quorate_library(operator_api
   SOURCES access_validate.cc backup_validate.cc cluster_defaults.cc cluster_identity.cc cluster_validate.cc
-    extra_args.cc truncated_name.cc json.cc names.cc pod_overrides.cc pod_shape.cc release.cc restore_validate.cc server_validate.cc
+    extra_args.cc reached.cc truncated_name.cc json.cc names.cc pod_overrides.cc pod_shape.cc release.cc restore_validate.cc server_validate.cc
     metadata_validate.cc store_validate.cc task_validate.cc values.cc written_fields.cc "${generated}/schema_checks.cc"
   USES base
   LINKS vendor::json)

@@ -22,6 +22,14 @@ std::string ImageOf(const ClusterSpec& spec, std::string_view default_repository
   return image + (of_etcd ? ":v" : ":") + spec.version;
 }
 
+std::string RepositoryOf(const std::string& image) {
+  const std::string name = image.substr(0, image.find('@'));
+  const std::size_t colon = name.rfind(':');
+  const std::size_t slash = name.rfind('/');
+  const bool has_tag = colon != std::string::npos && (slash == std::string::npos || colon > slash);
+  return has_tag ? name.substr(0, colon) : name;
+}
+
 std::string ToolsImageOf(const ClusterSpec& spec, std::string_view default_repository) {
   if (spec.server == ServerKind::kQuorate) return ImageOf(spec, default_repository);
   return std::string(default_repository) + ":" + QUORATE_VERSION;

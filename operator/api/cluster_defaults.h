@@ -22,6 +22,9 @@ inline bool IsEncrypted(const ClusterSpec& spec) {
 // etcd's own "quay.io/coreos/etcd:v3.6.5".
 std::string ImageOf(const ClusterSpec& spec, std::string_view default_repository);
 
+// "registry:5000/quorate" of "registry:5000/quorate:0.1.0" and "...@sha256:...".
+std::string RepositoryOf(const std::string& image);
+
 // The image with quoratectl, for backups and the guards of etcd: that of Quorate's server, or the
 // one that belongs to this operator.
 std::string ToolsImageOf(const ClusterSpec& spec, std::string_view default_repository);

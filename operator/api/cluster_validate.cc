@@ -8,6 +8,7 @@
 #include "operator/api/generated/schema_checks.h"
 #include "operator/api/metadata_validate.h"
 #include "operator/api/pod_overrides.h"
+#include "operator/api/reached.h"
 #include "operator/api/release.h"
 #include "operator/api/server_validate.h"
 #include "operator/api/validate.h"
@@ -97,6 +98,11 @@ void CheckPods(Check& check, const ClusterSpec& spec) {
   CheckLabels(check, spec.services.client.labels, "spec.services.client.labels", "service labels");
   CheckAnnotations(check, spec.services.client.annotations, "spec.services.client.annotations",
                    "service annotations");
+  if (const auto& inherited = spec.inherited_metadata) {
+    CheckLabels(check, inherited->labels, "spec.inheritedMetadata.labels", "inherited labels");
+    CheckAnnotations(check, inherited->annotations, "spec.inheritedMetadata.annotations",
+                     "inherited annotations");
+  }
 }
 
 void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap) {
@@ -215,7 +221,10 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
   const std::string& ran = before.status.newest_version;
   const bool has_etcd =
       before.spec.server == ServerKind::kEtcd || after.spec.server == ServerKind::kEtcd;
-  check.That(has_etcd || before.spec.version == after.spec.version ||
+  // An operator that has recorded a value in status.reached keeps it, whatever the spec says.
+  const ReachedStatus& reached = before.status.reached;
+  check.That(has_etcd || IsBehind(after.spec.version, reached) ||
+                 before.spec.version == after.spec.version ||
                  IsAllowedStep(before.spec.version, after.spec.version) ||
                  (!ran.empty() && IsAllowedStep(ran, after.spec.version)),
              "spec.version",
@@ -224,7 +233,8 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
              "a backup into a new cluster");
   const Quantity& grown = before.status.volume_size;
   const Quantity& least = grown.empty() ? before.spec.storage.size : grown;
-  check.That(IsSameAmount(before.spec.storage.size, after.spec.storage.size) ||
+  check.That(!reached.storage_size.empty() ||
+                 IsSameAmount(before.spec.storage.size, after.spec.storage.size) ||
                  after.spec.storage.auto_grow ||  // then it only says how large they are at least
                  after.spec.storage.size.Units() >= least.Units(),
              "spec.storage.size",
@@ -239,10 +249,12 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
   const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
   const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
   // The newest state is the one that the cluster has, so nobody can expect that edit to restore it.
-  check.That(!is.restore || is.restore == was.restore || is.restore->newest.value_or(false),
+  check.That(!is.restore || is.restore == was.restore || is.restore->newest.value_or(false) ||
+                 (!was.restore && !reached.restore_source.empty() &&
+                  SourceNameOf(*is.restore) == reached.restore_source),
              "spec.bootstrap",
-             "bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore "
-             "to restore this cluster from a backup");
+             "bootstrap.restore cannot be added or changed once the cluster is formed; use an "
+             "EtcdRestore to restore this cluster from a backup");
   check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",
              "bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new "
              "cluster instead");

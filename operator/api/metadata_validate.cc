@@ -4,17 +4,10 @@
 #include <string>
 
 #include "foundation/base/strings.h"
+#include "operator/api/names.h"
 
 namespace quorate::op::api {
 namespace {
-
-// Whether none of the keys has a prefix that is reserved for the operator.
-bool LeavesOurKeys(const Labels& labels) {
-  for (const auto& [key, value] : labels) {
-    if (key.starts_with("quorate.dev/") || key.starts_with("app.kubernetes.io/")) return false;
-  }
-  return true;
-}
 
 bool IsLetterOrDigit(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
@@ -58,10 +51,11 @@ bool IsAdditionalKey(const std::string& key) {
 
 void CheckUnreserved(Check& check, const Labels& labels, std::string_view path,
                      std::string_view what) {
-  check.That(LeavesOurKeys(labels), path,
+  check.That(std::ranges::none_of(labels, [](const auto& one) { return IsReservedKey(one.first); }),
+             path,
              std::string(what) +
-                 " under quorate.dev/ and app.kubernetes.io/ are reserved for the "
-                 "operator; choose another prefix");
+                 " under quorate.dev/, and app.kubernetes.io/name, instance, component and "
+                 "managed-by, are reserved for the operator; choose another key");
 }
 
 void CheckLabels(Check& check, const Labels& labels, std::string_view path, std::string_view what) {

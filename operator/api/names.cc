@@ -65,6 +65,11 @@ std::string AskedKeys(const ClientServiceSpec& spec) {
   return text;
 }
 
+bool IsReservedKey(std::string_view key) {
+  return key.starts_with(kAnnotationPrefix) || key == kLabelName || key == kLabelInstance ||
+         key == kLabelComponent || key == kLabelManagedBy;
+}
+
 Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid) {
   return {{std::string(kLabelCluster), std::string(cluster)},
           {std::string(kLabelClusterUid), std::string(cluster_uid)},

@@ -59,6 +59,8 @@ inline constexpr std::string_view kAnnotationAuthorities = "quorate.dev/authorit
 // On a pod: the operator's default image repository, if the pod was made with it; "": the spec
 // named a repository. Pods of an older operator lack this annotation.
 inline constexpr std::string_view kAnnotationDefaultRepository = "quorate.dev/default-repository";
+// On a pod that runs the operator's own tag or digest: the image that its spec names.
+inline constexpr std::string_view kAnnotationImageAlias = "quorate.dev/image-alias";
 // On the client Service: the keys of the labels and annotations that the spec asks for.
 inline constexpr std::string_view kAnnotationAsked = "quorate.dev/asked";
 inline constexpr std::string_view kAnnotationInitialCluster = "quorate.dev/initial-cluster";
@@ -116,6 +118,8 @@ bool HasPeerUrl(const std::vector<std::string>& urls, const EtcdCluster& cluster
 // The value of kAnnotationAsked for this spec; "": it asks for neither labels nor annotations.
 std::string AskedKeys(const ClientServiceSpec& spec);
 
+// Whether the operator sets this label or annotation itself.
+bool IsReservedKey(std::string_view key);
 // The labels that every pod, volume and slot of this cluster has.
 Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid);
 // The annotations for objects that the operator creates without an owner.

@@ -220,7 +220,7 @@ PodOverrides StorePodOverrides(const RawObject& spec) {
   });
   if (Json* own = OwnContainer(pod, "quoratectl")) {
     const std::string at = ".containers[quoratectl]";
-    for (const char* field : {"command", "args", "image"}) {
+    for (const char* field : {"command", "args"}) {
       filter.Drop(*own, at, field, "is set by the operator; remove it");
     }
     filter.Drop(*own, at, "resources", "has its own field; set spec.resources");

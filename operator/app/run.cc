@@ -19,6 +19,7 @@
 #include "foundation/io/real_clock.h"
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
+#include "operator/api/cluster_defaults.h"
 #include "operator/app/archiver_status_client.h"
 #include "operator/app/http_endpoint.h"
 #include "operator/app/wiring.h"
@@ -84,6 +85,44 @@ Result<std::string> DetectUserIds(kube::Http& http, io::Clock& clock) {
   return Annotate(group.error(), "detect OpenShift for --member-user-ids=auto");
 }
 
+// Hand-written RBAC rules may not let the operator read its pod. Then the flag alone decides.
+Status DetectOwnImage(kube::Http& http, io::Clock& clock, WiringOptions& wiring) {
+  config::Options& options = wiring.options;
+  const auto pod = kube::Client(http, clock, {})
+                       .Get(kube::resources::kPods, {options.pod_namespace, options.pod_name});
+  if (!pod.ok()) {
+    if (kube::ReasonOf(pod.error()) != kube::Reason::kForbidden && !kube::IsNotFound(pod.error()))
+      return pod.error();
+    log::Warn("cannot read the operator's pod; members will not get its digest and pull Secrets",
+              {{"error", pod.error().message}});
+    return {};
+  }
+  wiring.own_image = OwnImageOf(*pod);
+  if (options.server_image_repository == config::kPlaceholderRepository &&
+      !wiring.own_image.reference.empty()) {
+    options.server_image_repository = api::RepositoryOf(wiring.own_image.reference);
+  }
+  return {};
+}
+
+// Completes the options with what the operator learns about its pod and its platform.
+Status DetectPlatform(const kube::ConnectionConfig& connection, kube::Http& http, io::Clock& clock,
+                      WiringOptions& wiring) {
+  config::Options& options = wiring.options;
+  if (options.member_user_ids == "auto") options.member_user_ids = TRY(DetectUserIds(http, clock));
+  if (options.pod_name.empty()) options.pod_name = HostName();
+  if (!connection.in_cluster) return {};
+  if (options.pod_namespace.empty()) options.pod_namespace = connection.ns;
+  // The pod's network may not be ready yet, and a restart would take longer than a few attempts.
+  constexpr int kAttemptsMax = 10;
+  Status detected = DetectOwnImage(http, clock, wiring);
+  for (int attempt = 1; !detected.ok() && attempt < kAttemptsMax; ++attempt) {
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    detected = DetectOwnImage(http, clock, wiring);
+  }
+  return detected;
+}
+
 // The ports for probes and metrics; if both have the same address, `health` serves both.
 struct Endpoints {
   std::unique_ptr<HttpEndpoint> health;
@@ -125,15 +164,8 @@ int RunOperator(const config::Options& options) {
 
   WiringOptions wiring_options;
   wiring_options.options = options;
-  if (options.member_user_ids == "auto") {
-    const auto detected = DetectUserIds(**http, clock);
-    if (!detected.ok()) return CannotWork(detected.error());
-    wiring_options.options.member_user_ids = *detected;
-  }
-  if (wiring_options.options.pod_name.empty()) wiring_options.options.pod_name = HostName();
-  if (wiring_options.options.pod_namespace.empty() && connection->in_cluster) {
-    wiring_options.options.pod_namespace = connection->ns;
-  }
+  const Status detected = DetectPlatform(*connection, **http, clock, wiring_options);
+  if (!detected.ok()) return CannotWork(detected.error());
   wiring_options.identity =
       wiring_options.options.pod_name + "_" + ToHex(random.Next()).substr(0, 8);
   wiring_options.lease_namespace = !options.leader_elect_namespace.empty()

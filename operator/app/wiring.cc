@@ -5,6 +5,7 @@
 #include "operator/app/live_world.h"
 #include "operator/app/register.h"
 #include "operator/cluster/act/actor.h"
+#include "operator/controllers/inherited_metadata.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/events.h"
 #include "operator/runtime/leader.h"
@@ -56,7 +57,7 @@ kube::Client::Options LeaseClientOptions() {
 struct Wiring::Parts {
   Parts(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& wiring);
 
-  kube::Client::Options ClientOptions();
+  kube::Client::Options ClientOptions(const WiringOptions& wiring);
 
   runtime::Metrics metrics;
   kube::Client lease_client;
@@ -92,7 +93,7 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
                    ? std::make_unique<runtime::LeaderElection>(lease_client, clock, random,
                                                                ElectionOptions(wiring))
                    : nullptr),
-      client(http, clock, ClientOptions()),
+      client(http, clock, ClientOptions(wiring)),
       events(client, clock, {.instance = wiring.options.pod_name}),
       loops(client, clock, random, metrics, election.get(),
             {.namespaces = wiring.options.namespaces, .workers = wiring.options.workers}),
@@ -130,11 +131,17 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
   loops.AddChecks(health);
 }
 
-kube::Client::Options Wiring::Parts::ClientOptions() {
+kube::Client::Options Wiring::Parts::ClientOptions(const WiringOptions& wiring) {
   kube::Client::Options out;
   if (election) out.may_write = [raw = election.get()] { return raw->leading(); };
   out.on_answer = [this](std::string_view method, int status) {
     metrics.RestRequest(method, status);
+  };
+  out.complete = [this, own = wiring.own_image,
+                  repository = wiring.options.server_image_repository](
+                     const kube::Resource& resource, kube::Json& object) -> Status {
+    if (resource == kube::resources::kPods) TRY(UseOwnImage(own, repository, client, object));
+    return controllers::InheritMetadata(loops.caches(), object);
   };
   return out;
 }

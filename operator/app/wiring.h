@@ -14,6 +14,7 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "operator/app/member_status.h"
+#include "operator/app/own_image.h"
 #include "operator/cluster/observe/observer.h"
 #include "operator/config/options.h"
 #include "operator/controllers/backup/archive_controller.h"
@@ -27,6 +28,7 @@ struct WiringOptions {
   config::Options options;
   std::string identity;         // names this process as the holder of the lease
   std::string lease_namespace;  // where the lease is
+  OwnImage own_image;
   observe::Connector connect;
   FetchMemberStatuses ask_versions;               // may be empty: then no member is asked
   controllers::backup::PollArchiver ask_archive;  // may be empty: then no archive is asked

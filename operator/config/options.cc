@@ -56,7 +56,8 @@ void AddClusterFlags(CLI::App& app, Options& options) {
          "Watch only these namespaces instead of all. A Role in each is then sufficient.")
       ->type_name("A,B,...");
   app.add_option("--server-image-repository", options.server_image_repository,
-                 "The image repository for clusters that name none. The tag is spec.version.")
+                 "The image repository for clusters that name none. The tag is spec.version.\n"
+                 "In a pod, the default stands for the repository of the operator's own image.")
       ->type_name("REPOSITORY");
   app.add_option(
          "--member-user-ids", options.member_user_ids,

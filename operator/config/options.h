@@ -17,6 +17,9 @@
 
 namespace quorate::op::config {
 
+// No registry can have this name (RFC 6761), so only an image that was loaded into a node has it.
+inline constexpr const char* kPlaceholderRepository = "quorate.invalid/quorate";
+
 struct Options {
   // empty: $KUBECONFIG, ~/.kube/config, or the pod's own account
   std::string kubeconfig;
@@ -32,7 +35,7 @@ struct Options {
   std::string health_probe_bind_address = ":8081";  // "0": none
   std::string log_level = "info";                   // debug, info, warn, error
   std::string log_format = "json";                  // json, console
-  std::string server_image_repository = "quorate.dev/quorate";
+  std::string server_image_repository = kPlaceholderRepository;
   std::string member_user_ids = "fixed";  // fixed, assigned, auto
   int workers = 4;                        // clusters reconciled at the same time, 1..64
   // Time between two checks of a cluster's members, 1s..5m.

@@ -12,6 +12,7 @@
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/kstatus.h"
 #include "operator/kube/client.h"
+#include "operator/kube/finalizer.h"
 #include "operator/runtime/events.h"
 
 namespace quorate::op::controllers {
@@ -30,18 +31,7 @@ inline bool HasAccessFinalizer(const api::ObjectMeta& meta) {
 // Adds the finalizer or removes it. Succeeds if that is already done or the object is gone.
 inline Status SetAccessFinalizer(kube::Client& live, const kube::Resource& resource,
                                  const api::ObjectMeta& meta, bool wanted) {
-  if (HasAccessFinalizer(meta) == wanted) return {};
-  kube::Json finalizers = kube::Json::array();
-  for (const std::string& one : meta.finalizers) {
-    if (one != api::kAccessFinalizer) finalizers.push_back(one);
-  }
-  if (wanted) finalizers.push_back(std::string(api::kAccessFinalizer));
-  const kube::Json patch = {
-      {"metadata", {{"resourceVersion", meta.resource_version}, {"finalizers", finalizers}}}};
-  const auto patched =
-      live.Patch(resource, {meta.namespace_name, meta.name}, kube::PatchType::kMerge, patch, {});
-  if (patched.ok() || kube::IsNotFound(patched.error())) return {};
-  return patched.error();
+  return kube::SetFinalizer(live, resource, meta, api::kAccessFinalizer, wanted);
 }
 
 // Writes the status if it changed since `before`, with an event when Ready becomes False.

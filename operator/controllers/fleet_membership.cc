@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "operator/api/json.h"
+#include "operator/api/reached.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/api_error.h"
 #include "operator/model/fleet_defaults.h"
@@ -82,6 +83,7 @@ Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& obj
   // With a copy in the status, backups go on while the cluster is stalled.
   if (cluster.status.history.json.empty()) TRY(model::ReadHistory(cluster));
   FleetCluster read = TRY(ReadClusterOfFleet(cached, std::move(cluster)));
+  api::KeepReachedVersion(read.cluster);
   return std::move(read.cluster);
 }
 

@@ -114,16 +114,4 @@ void MemberAccess::Forget(const kube::ObjectRef& cluster) const {
   accounts_.Forget(kube::ToString(cluster));
 }
 
-Result<std::string> MemberAccess::Remove(
-    const std::string& ns, const std::string& cluster,
-    const std::function<Status(etcdclient::Client&)>& remove) const {
-  const auto found = TRY(FindCluster(ns, cluster));
-  if (!found || !model::UsesTls(*found)) return std::string();
-  if (const auto obstacle = ObstacleOf(*found)) return obstacle->message;
-  const AdminConnection admin = TRY(Connect(*found));
-  if (!admin.etcd) return admin.obstacle.message;
-  const Status gone = remove(*admin.etcd);
-  return gone.ok() ? std::string() : gone.error().message;
-}
-
 }  // namespace quorate::op::controllers

@@ -67,10 +67,6 @@ class MemberAccess {
   std::string AuthVersionOf(const api::EtcdCluster& cluster, api::Time now) const;
   // Drops what is cached for a deleted cluster.
   void Forget(const kube::ObjectRef& cluster) const;
-  // Removes a user or role by calling `remove`. Returns a message about why it still exists, or ""
-  // if it or the whole cluster is gone.
-  Result<std::string> Remove(const std::string& ns, const std::string& cluster,
-                             const std::function<Status(etcdclient::Client&)>& remove) const;
 
  private:
   kube::Reader& cached_;

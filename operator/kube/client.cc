@@ -140,7 +140,8 @@ Result<Json> Client::Create(const Resource& resource, const Json& object,
                               : resource.Path(Namespace(object));
   AddQuery(target, "fieldManager", options_.field_manager);
   if (options.dry_run) AddQuery(target, "dryRun", "All");
-  return Call({"POST", std::move(target), "application/json", DumpJson(object)}, what);
+  const Json body = TRY(Complete(resource, object));
+  return Call({"POST", std::move(target), "application/json", DumpJson(body)}, what);
 }
 
 Result<Json> Client::Update(const Resource& resource, const Json& object) {
@@ -173,7 +174,16 @@ Result<Json> Client::Patch(const Resource& resource, const ObjectRef& ref, Patch
 
 Result<Json> Client::Apply(const Resource& resource, const Json& object,
                            const PatchOptions& options) {
-  return Patch(resource, RefOf(object), PatchType::kApply, object, options);
+  if (!options.subresource.empty()) {
+    return Patch(resource, RefOf(object), PatchType::kApply, object, options);
+  }
+  const Json body = TRY(Complete(resource, object));
+  return Patch(resource, RefOf(object), PatchType::kApply, body, options);
+}
+
+Result<Json> Client::Complete(const Resource& resource, Json object) const {
+  if (options_.complete) TRY(options_.complete(resource, object));
+  return object;
 }
 
 // The API server finds the object by its name, and ignores the uid of a status. So the write is

@@ -81,6 +81,8 @@ class Client : public Reader {
     std::function<bool()> may_write;
     // For metrics: called after each answer, and after each failure with status 0. May be empty.
     std::function<void(std::string_view method, int status)> on_answer;
+    // Completes each object before Create or Apply sends it, except a status. May be empty.
+    std::function<Status(const Resource& resource, Json& object)> complete;
   };
 
   Client(Http& http, io::Clock& clock, Options options);
@@ -130,6 +132,7 @@ class Client : public Reader {
   Result<std::string> GetRaw(std::string_view target);
 
  private:
+  Result<Json> Complete(const Resource& resource, Json object) const;
   Result<Json> Call(HttpRequest request, std::string_view what);
   Result<HttpResponse> Exchange(const HttpRequest& request, std::string_view what);
   Status NotThrottled(std::string_view what) const;

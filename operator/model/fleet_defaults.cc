@@ -101,6 +101,7 @@ std::string TakeVersion(const api::EtcdCluster& cluster, const std::string& thei
   if (!cluster.status.cluster_id.empty() && !ran.empty()) {
     api::EtcdCluster before = cluster;
     before.spec.version = ran;
+    before.status.reached = {};  // so that the fleet reports a downgrade
     api::EtcdCluster after = before;
     after.spec.version = wanted;
     if (!api::ValidateChange(before, after).empty()) {
@@ -195,16 +196,7 @@ Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
   if (cluster.status.cluster_id.empty() || next.defaults == applied) return next;
   DefaultedCluster previous =
       TRY(MergeDefaults(cluster, ParseDefaults(DefaultsOfDeletedFleet(applied))));
-  std::vector<api::Violation> violations = NewViolations(previous.cluster, next.cluster);
-  if (std::ranges::count(violations, "spec.storage.size", &api::Violation::path) > 0) {
-    const std::string& size = previous.cluster.spec.storage.size.text;
-    wanted["storage"]["size"] = size;
-    next = TRY(MergeDefaults(cluster, wanted));
-    if (!next.problem.empty()) next.problem += "; ";
-    next.problem += "storage.size stays " + size +
-                    ", because volumes cannot shrink; set that size in the fleet or in the cluster";
-    violations = NewViolations(previous.cluster, next.cluster);
-  }
+  const std::vector<api::Violation> violations = NewViolations(previous.cluster, next.cluster);
   if (violations.empty()) return next;
   previous.problem = "the cluster keeps its previous defaults: " + api::Describe(violations);
   previous.refused = true;

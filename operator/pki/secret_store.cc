@@ -9,6 +9,7 @@
 #include "operator/api/names.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/secret.h"
+#include "operator/pki/kept_accounts.h"
 #include "operator/pki/root_secret.h"
 
 namespace quorate::op::pki {
@@ -141,6 +142,11 @@ Status StoreSecret(kube::Client& kube, const std::optional<Json>& stored, const 
   return {};
 }
 
+std::vector<std::string> RetainedSecretNames(const std::string& cluster) {
+  return {api::AuthoritySecretName(cluster), api::ClientCaSecretName(cluster),
+          RootSecretName(cluster), AccountsSecretName(cluster)};
+}
+
 Status DeleteSecretsWithoutData(kube::Client& kube, const api::EtcdCluster& cluster) {
   const std::string& ns = cluster.meta.namespace_name;
   const std::string& name = cluster.meta.name;
@@ -148,8 +154,7 @@ Status DeleteSecretsWithoutData(kube::Client& kube, const api::EtcdCluster& clus
                                      std::string(api::kLabelCluster) + "=" + name));
   const auto stays = [](const kube::ObjectPtr& volume) { return !kube::IsDeleting(*volume); };
   if (std::ranges::any_of(volumes, stays)) return {};
-  for (const std::string& secret :
-       {api::AuthoritySecretName(name), api::ClientCaSecretName(name), RootSecretName(name)}) {
+  for (const std::string& secret : RetainedSecretNames(name)) {
     const auto found = TRY(kube::FindObject(kube, resources::kSecrets, {ns, secret}));
     if (!found || !IsMadeFor(*found, cluster)) continue;
     kube::DeleteOptions options;

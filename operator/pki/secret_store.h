@@ -50,7 +50,9 @@ bool NeedsUpdate(const kube::Json& stored, const kube::Json& wanted);
 Status StoreSecret(kube::Client& kube, const std::optional<kube::Json>& stored,
                    const kube::Json& wanted, const OptionalFields& optional = {});
 
-// Deletes the Secrets that MakeRetainedSecret made, unless a PVC of a cluster of this name is left.
+// The Secrets that MakeRetainedSecret makes.
+std::vector<std::string> RetainedSecretNames(const std::string& cluster);
+// Deletes them, unless a PVC of a cluster of this name is left.
 Status DeleteSecretsWithoutData(kube::Client& kube, const api::EtcdCluster& cluster);
 
 }  // namespace quorate::op::pki

@@ -65,6 +65,8 @@ quorate_e2e_test(broken_version TIMEOUT 900 COST 111 OPERATOR shares)
 quorate_e2e_test(storage TIMEOUT 1800 COST 113 OPERATOR shares)
 quorate_e2e_test(plugin TIMEOUT 1800 COST 204 OPERATOR shares)
 quorate_e2e_test(cluster_chart TIMEOUT 1200 COST 117 OPERATOR shares)
+quorate_e2e_test(helm_verbs TIMEOUT 1800 COST 203 OPERATOR shares)
+quorate_e2e_test(strict_namespace TIMEOUT 1200 COST 121 OPERATOR shares)
 quorate_e2e_test(gitops TIMEOUT 1800 COST 118 OPERATOR shares)
 quorate_e2e_test(applications TIMEOUT 1800 COST 119 OPERATOR shares)
 quorate_e2e_test(migration_auth TIMEOUT 1200 COST 149 OPERATOR shares)
@@ -84,6 +86,9 @@ foreach(case large_restore random_operations many_clusters operator_timings upgr
   set_tests_properties(e2e.${case} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
     ENVIRONMENT "${case_environment}")
 endforeach()
+add_test(NAME e2e.helm_verbs_long COMMAND bash -c "QUORATE_SEED=$RANDOM QUORATE_STEPS=60 ${CMAKE_CURRENT_SOURCE_DIR}/run.sh helm_verbs")
+set_tests_properties(e2e.helm_verbs_long PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
+  ENVIRONMENT "${case_environment}")
 
 # What is derived from crds/ and the chart is up to date.
 add_test(NAME deploy.manifests_are_in_sync COMMAND ${PROJECT_SOURCE_DIR}/deploy/sync.sh --check)

@@ -12,7 +12,7 @@ follow() {
     [ "$mark" = kubectl ] || continue
     count=$((count + 1))
     [ "${BLOCK:-$count}" = "$count" ] || continue
-    text=$(tr '\001' '\n' <<<"$text" | sed -E -e "s/-n db\b/-n $NS/g; s|registry.example.com/|quorate.dev/|g" \
+    text=$(tr '\001' '\n' <<<"$text" | sed -E -e "s/-n db\b/-n $NS/g; s|registry.example.com/|quorate.invalid/|g" \
       -e 's/^kubectl quorate -n [^ ]+ (approve|restore) .*/& --yes --timeout=20m/' "$@")
     printf '\n# %s.md\n%s\n' "$page" "$text" | tee -a "$LOGS/commands.txt" >"$LOGS/command.txt"
     (cd "$ROOT" && PATH=$PARTS:$QUORATE_BIN:$PATH bash -eu -c "$text") >"$LOGS/answer.txt" 2>&1 </dev/null || {

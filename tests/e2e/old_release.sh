@@ -1,6 +1,7 @@
 # old_release.sh: installs a released version of Quorate from the repository's history, and upgrades it to this one.
 # Sourced by the upgrade tests, after s3.sh.
 HELM=$PARTS/helm
+REPOSITORY=quorate.dev/quorate  # of the old images; it stands for the user's registry
 GAP_MS_MAX=3000  # enough for a leader election on a busy machine
 
 # release_tree COMMIT: prints the directory that holds this commit's files.
@@ -36,12 +37,13 @@ load_image() {
 }
 
 load_current_image() {
-  "$ROOT/deploy/image.sh" --bin "$QUORATE_BIN" --load "$OWN" 2>>"$LOGS/load.txt" ||
+  "$ROOT/deploy/image.sh" --bin "$QUORATE_BIN" --tag "$REPOSITORY:$VERSION" --output "$LOGS/current.tar" --load "$OWN" 2>>"$LOGS/load.txt" ||
     { tail -5 "$LOGS/load.txt" >&2; fail "the current image cannot be built"; }
 }
 
 # run_helm COMMAND...: helm, as a user calls it, until the operator is ready.
 run_helm() {
+  [ "$1" != upgrade ] || set -- "$@" --set "image.repository=$REPOSITORY"
   "$HELM" "$@" --namespace quorate-system --wait --timeout 3m >"$LOGS/helm.txt" 2>&1 ||
     { cat "$LOGS/helm.txt" >&2; fail "helm $1"; }
   tell "helm $1: the operator is $(NS=quorate-system look deployments/quorate-operator '.spec.template.spec.containers[0].image')"

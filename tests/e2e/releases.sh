@@ -23,7 +23,7 @@ load_release() {
 
 # load_broken_release VERSION: loads an image without Quorate's programs, so that no member can start with it.
 load_broken_release() {
-  "$ROOT/deploy/local/pack-image.sh" "quorate.dev/quorate:$1" "$LOGS/broken.tar" "$PARTS/pause"
+  "$ROOT/deploy/local/pack-image.sh" "quorate.invalid/quorate:$1" "$LOGS/broken.tar" "$PARTS/pause"
   "$CLUSTER" load-image "$LOGS/broken.tar" --name "$STAGE" >/dev/null
   rm "$LOGS/broken.tar"
 }

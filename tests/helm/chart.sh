@@ -40,6 +40,15 @@ render --set userIDs=assigned >"$WORK/assigned"
 if grep -qE 'runAs(User|Group):' "$WORK/assigned"; then fail "userIDs=assigned names a user"; fi
 grep -q -- '--member-user-ids=assigned' "$WORK/assigned" || fail "userIDs=assigned does not reach the members"
 
+# One image, list of pull Secrets and set of labels.
+if grep -E 'image: |repository=' "$WORK/fixed" | grep -v '[.]invalid/'; then fail "the default image can be pulled"; fi
+render --set global.imageRegistry=mirror.example.com --set 'global.imagePullSecrets={regcred}' \
+  --set commonLabels.team=a --set commonAnnotations.owner=b --set=metrics.{rules,monitors,dashboard}.enabled=true >"$WORK/common"
+[ "$(grep -c 'mirror.example.com/quorate\|- name: regcred' "$WORK/common")" = 3 ] || fail "the global values do not apply"
+for line in 'team: a' 'owner: b'; do
+  [ "$(grep -c " $line$" "$WORK/common")" = "$(grep -c '^ *metadata:$' "$WORK/common")" ] || fail "an object lacks $line"
+done
+
 # The category and the short name "etcd" would hide OpenShift's own kind.
 "$HELM" template x "$CHART" >"$WORK/plain"
 "$HELM" template x "$CHART" --api-versions operator.openshift.io/v1 >"$WORK/openshift"

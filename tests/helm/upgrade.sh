@@ -17,7 +17,7 @@ render() { "$HELM" install x "$@" --dry-run=client | grep -v '^LAST DEPLOYED:'; 
 cp -r "$ROOT/helm/quorate-operator" "$WORK/reused"
 
 for values in "$ROOT"/tests/helm/values-*.yaml; do
-  cp "$values" "$WORK/reused/values.yaml"
+  sed 's|quorate.dev/quorate|quorate.invalid/quorate|' "$values" >"$WORK/reused/values.yaml"  # users name their own
   # A user may add new values in the same command.
   for added in logLevel=info metrics.{rules,monitors,dashboard}.enabled=true userIDs=assigned deletionProtection=false 'watchNamespaces={a,b}'; do
     render "$ROOT/helm/quorate-operator" --set "$added" >"$WORK/usual"

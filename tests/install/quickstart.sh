@@ -35,7 +35,7 @@ fail() { printf 'quickstart: %s\n' "$*" >&2; cat out >&2; exit 1; }
 quickstart() { deploy/quickstart.sh "$@" --cluster current --image registry.example.com:5000/quorate:dev >out 2>&1; }
 
 quickstart up && quickstart up || fail "it does not run twice"
-[ "$(jq -r .spec.image.tag cluster)" = dev ] || fail "the members do not get the image's tag"
+[ "$(jq -r .spec.image cluster)" = null ] || fail "the members do not follow the operator's image"
 grep -q -- --reuse-values release || fail "the values of the release are reset"
 quickstart down && quickstart down || fail "down does not run twice"
 [[ ! -e cluster && ! -e release ]] || fail "down has left something"

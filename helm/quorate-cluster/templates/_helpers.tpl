@@ -60,6 +60,15 @@ annotations:
 {{- end }}
 {{- end }}
 
+{{- /* The labels and annotations for what the operator creates, as JSON. */}}
+{{- define "quorate-cluster.commonMetadata" -}}
+{{- $values := include "quorate-cluster.values" . | fromJson }}
+{{- $metadata := dict }}
+{{- with $values.commonLabels }}{{ $_ := set $metadata "labels" . }}{{ end }}
+{{- with $values.commonAnnotations }}{{ $_ := set $metadata "annotations" . }}{{ end }}
+{{- toJson $metadata }}
+{{- end }}
+
 {{- /* The EtcdCluster's spec, as YAML. */}}
 {{- define "quorate-cluster.spec" -}}
 {{- $values := include "quorate-cluster.values" . | fromJson }}
@@ -79,6 +88,12 @@ annotations:
 {{- if $values.backup.restoreNewest }}{{ $_ := set $restore "newest" true }}{{ end }}
 {{- $_ := set $spec "bootstrap" (dict "restore" $restore) }}
 {{- end }}
+{{- /* Which data a migration or the restore of one backup should use, only the user can say. */}}
+{{- $bootstrap := mergeOverwrite (default dict $spec.bootstrap | deepCopy) (default dict $values.spec.bootstrap) }}
+{{- if not (or $bootstrap.migrateFrom (and $bootstrap.restore (not $bootstrap.restore.newest))) }}
+{{- $_ := set $spec "bootstrap" (set $bootstrap "adoptIfPresent" true) }}
+{{- end }}
+{{- with include "quorate-cluster.commonMetadata" . | fromJson }}{{ $_ := set $spec "inheritedMetadata" . }}{{ end }}
 {{- /* A null in spec removes what another value has set, so spec is merged before it is converted. */}}
 {{- $spec = mergeOverwrite $spec (default dict .Values.spec | toJson | fromJson) }}
 {{- include "quorate-cluster.convert" (dict "value" $spec "path" ".spec" "conversions" (.Files.Get "files/conversions.json" | fromJson)) }}
@@ -93,7 +108,7 @@ annotations:
 {{- end }}
 
 {{- /* The repository of this chart's image. deploy/release.sh replaces it. */}}
-{{- define "quorate-cluster.repository" }}quorate.dev/quorate{{ end }}
+{{- define "quorate-cluster.repository" }}quorate.invalid/quorate{{ end }}
 
 {{- /* The image of the test pod. etcd's own image does not suit it, because that runs as root. */}}
 {{- define "quorate-cluster.testImage" -}}

@@ -39,6 +39,17 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_." }}
 {{- end }}
 
+{{- /* An object's labels and annotations. The argument has the context as .chart, and may have more of both. */}}
+{{- define "quorate.metadata" -}}
+{{- $labels := merge (dict) (default dict .labels) (include "quorate.labels" .chart | fromYaml) (default dict .chart.Values.commonLabels) -}}
+labels:
+  {{- toYaml $labels | nindent 2 }}
+{{- with merge (dict) (default dict .annotations) (default dict .chart.Values.commonAnnotations) }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{- define "quorate.serviceAccount" -}}
 {{- if .Values.serviceAccount.create }}
 {{- default (include "quorate.fullname" .) .Values.serviceAccount.name }}
@@ -47,10 +58,34 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end }}
 {{- end }}
 
+{{- /* The default of image.repository. deploy/release.sh replaces it. */}}
+{{- define "quorate.defaultRepository" }}quorate.invalid/quorate{{ end }}
+
+{{- /* A parent chart's registry replaces that of the default, but not one that the user has named. */}}
+{{- define "quorate.repository" -}}
+{{- $registry := (.Values.global).imageRegistry }}
+{{- if and $registry (eq .Values.image.repository (include "quorate.defaultRepository" .)) }}
+{{- trimSuffix "/" $registry }}/{{ splitList "/" .Values.image.repository | rest | join "/" }}
+{{- else }}
+{{- .Values.image.repository }}
+{{- end }}
+{{- end }}
+
+{{- /* The chart's and a parent chart's pull Secrets, as JSON. */}}
+{{- define "quorate.pullSecrets" -}}
+{{- $secrets := default list .Values.imagePullSecrets }}
+{{- if kindIs "slice" (.Values.global).imagePullSecrets }}
+  {{- range .Values.global.imagePullSecrets }}
+    {{- $secrets = append $secrets (kindIs "map" . | ternary . (dict "name" .)) }}
+  {{- end }}
+{{- end }}
+{{- uniq $secrets | toJson }}
+{{- end }}
+
 {{- define "quorate.image" -}}
 {{- if .Values.image.digest }}
-{{- printf "%s@%s" .Values.image.repository .Values.image.digest }}
+{{- printf "%s@%s" (include "quorate.repository" .) .Values.image.digest }}
 {{- else }}
-{{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) }}
+{{- printf "%s:%s" (include "quorate.repository" .) (default .Chart.AppVersion .Values.image.tag) }}
 {{- end }}
 {{- end }}

@@ -3,8 +3,7 @@ kind: Deployment
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 spec:
   replicas: {{ .Values.replicas }}
   revisionHistoryLimit: 3
@@ -13,16 +12,8 @@ spec:
       {{- include "quorate.selector" . | nindent 6 }}
   template:
     metadata:
-      labels:
-        {{- include "quorate.labels" . | nindent 8 }}
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      annotations:
-        kubectl.kubernetes.io/default-container: operator
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- $annotations := merge (dict) (default dict .Values.podAnnotations) (dict "kubectl.kubernetes.io/default-container" "operator") }}
+      {{- include "quorate.metadata" (dict "chart" . "labels" .Values.podLabels "annotations" $annotations) | nindent 6 }}
     spec:
       serviceAccountName: {{ include "quorate.serviceAccount" . }}
       enableServiceLinks: false
@@ -30,7 +21,7 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      {{- with .Values.imagePullSecrets }}
+      {{- with include "quorate.pullSecrets" . | fromJsonArray }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -48,7 +39,7 @@ spec:
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         command: [/usr/local/bin/quorate-operator]
         args:
-        - --server-image-repository={{ default .Values.image.repository .Values.server.repository }}
+        - --server-image-repository={{ default (include "quorate.repository" .) .Values.server.repository }}
         {{- if ne (include "quorate.userIDs" .) "fixed" }}
         - --member-user-ids={{ include "quorate.userIDs" . }}
         {{- end }}
@@ -107,8 +98,7 @@ kind: Service
 metadata:
   name: {{ include "quorate.fullname" . }}-metrics
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 spec:
   selector:
     {{- include "quorate.selector" . | nindent 4 }}

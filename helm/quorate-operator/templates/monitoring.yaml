@@ -6,11 +6,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "quorate.fullname" $ }}
   namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (dict "chart" $ "labels" .labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -28,11 +24,7 @@ kind: ServiceMonitor
 metadata:
   name: {{ include "quorate.fullname" $ }}-members
   namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (dict "chart" $ "labels" .labels) | nindent 2 }}
 spec:
   namespaceSelector:
     {{- if $.Values.watchNamespaces }}
@@ -65,16 +57,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "quorate.fullname" $ }}-dashboard
   namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
-    grafana_dashboard: "1"
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-  {{- with .annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "quorate.metadata" (dict "chart" $ "labels" (merge (dict) (default dict .labels) (dict "grafana_dashboard" "1")) "annotations" .annotations) | nindent 2 }}
 data:
   quorate.json: |
     {{- $.Files.Get "files/dashboard.json" | trim | nindent 4 }}

@@ -4,8 +4,7 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: {{ include "quorate.fullname" . }}-protection
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -19,13 +18,38 @@ spec:
     messageExpression: "'etcdcluster ' + oldObject.metadata.name + ' is protected; set spec.deletionProtection to false first'"
     reason: Forbidden
 ---
+# Stops helm uninstall of such a cluster before it deletes anything: operator/controllers/cluster/uninstall_guard.h.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ include "quorate.fullname" . }}-uninstall
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    objectSelector:
+      matchLabels: {app.kubernetes.io/managed-by: quorate-operator, app.kubernetes.io/component: deletion-protection}
+    resourceRules:
+    - apiGroups: [policy]
+      apiVersions: ["*"]
+      operations: [DELETE]
+      resources: [poddisruptionbudgets]
+  validations:
+  # The operator and the garbage collector name the object's UID, and Helm does not.
+  - expression: has(request.options.preconditions)
+    messageExpression: >-
+      'etcdcluster ' + oldObject.metadata.labels['quorate.dev/cluster'] +
+      ' is protected, so nothing was deleted; upgrade the release with spec.deletionProtection=false first'
+    reason: Forbidden
+{{- range list "protection" "uninstall" }}
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: {{ include "quorate.fullname" . }}-protection
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  name: {{ include "quorate.fullname" $ }}-{{ . }}
+  {{- include "quorate.metadata" (dict "chart" $) | nindent 2 }}
 spec:
-  policyName: {{ include "quorate.fullname" . }}-protection
+  policyName: {{ include "quorate.fullname" $ }}-{{ . }}
   validationActions: [Deny]
+{{- end }}
 {{- end }}

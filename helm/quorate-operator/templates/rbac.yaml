@@ -94,8 +94,7 @@ kind: Role
 metadata:
   name: {{ include "quorate.fullname" $ }}-clusters
   namespace: {{ . }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" $) | nindent 2 }}
 rules:
 {{ include "quorate.rules" $ }}
 ---
@@ -104,8 +103,7 @@ kind: RoleBinding
 metadata:
   name: {{ include "quorate.fullname" $ }}-clusters
   namespace: {{ . }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" $) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -118,8 +116,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ include "quorate.fullname" . }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 rules:
 # To check whether a member's node still exists.
 - apiGroups: [""]
@@ -141,34 +138,34 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: {{ include "quorate.fullname" . }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: {{ include "quorate.fullname" . }}
 {{ include "quorate.subjects" . }}
 ---
-# The Lease for leader election.
+# The Lease for leader election, and the operator's own pod, whose image and pull Secrets other pods get.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [get, create, update, patch]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ include "quorate.fullname" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -180,11 +177,9 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ include "quorate.fullname" . }}-view
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
-    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+  {{- include "quorate.metadata" (dict "chart" . "labels" (dict "rbac.authorization.k8s.io/aggregate-to-view" "true"
+        "rbac.authorization.k8s.io/aggregate-to-edit" "true"
+        "rbac.authorization.k8s.io/aggregate-to-admin" "true")) | nindent 2 }}
 rules:
 - apiGroups: [quorate.dev]
   resources: [etcdclusters, etcdmembers, etcdbackupstores, etcdbackups, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]
@@ -195,10 +190,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ include "quorate.fullname" . }}-edit
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
-    rbac.authorization.k8s.io/aggregate-to-admin: "true"
+  {{- include "quorate.metadata" (dict "chart" . "labels" (dict "rbac.authorization.k8s.io/aggregate-to-edit" "true"
+        "rbac.authorization.k8s.io/aggregate-to-admin" "true")) | nindent 2 }}
 rules:
 - apiGroups: [quorate.dev]
   resources: [etcdclusters, etcdbackupstores, etcdbackups, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]

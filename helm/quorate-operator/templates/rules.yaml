@@ -6,11 +6,7 @@ kind: PrometheusRule
 metadata:
   name: {{ include "quorate.fullname" $ }}
   namespace: {{ $.Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" $ | nindent 4 }}
-    {{- with .labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "quorate.metadata" (dict "chart" $ "labels" .labels) | nindent 2 }}
 spec:
   groups:
   - name: quorate

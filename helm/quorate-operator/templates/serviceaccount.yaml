@@ -4,10 +4,5 @@ kind: ServiceAccount
 metadata:
   name: {{ include "quorate.serviceAccount" . }}
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "quorate.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "quorate.metadata" (dict "chart" . "annotations" .Values.serviceAccount.annotations) | nindent 2 }}
 {{- end }}

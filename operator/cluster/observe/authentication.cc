@@ -5,6 +5,7 @@
 #include "foundation/base/etcd_errors.h"
 #include "operator/model/account_record.h"
 #include "operator/model/restore_record.h"
+#include "operator/pki/kept_accounts.h"
 #include "operator/pki/root_secret.h"
 
 namespace quorate::op::observe {
@@ -77,6 +78,9 @@ std::string AuthenticationCheck::Observe(const plan::Desired& desired, etcdclien
     if (status.ok() && !was_on && !IsReady(desired.cluster)) {
       const std::string problem = RootLoginProblem(desired.cluster, etcd, options, reader);
       if (!problem.empty()) return "root cannot log in yet: " + problem;
+      const auto kept = pki::ReadKeptAccounts(reader, desired.cluster);
+      if (!kept.ok()) return kept.error().message;
+      if (kept->has_removals()) return "the operator is removing deleted users and roles";
     }
     MutexLock lock(mutex_);
     confirmed_[desired.uid()] = {cluster_id, now};

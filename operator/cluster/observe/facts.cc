@@ -346,6 +346,8 @@ plan::PodOrigin OriginOf(const Json& pod) {
         origin.image = kube::Text(container, "/image");
     }
   }
+  const auto alias = annotations.find(std::string(api::kAnnotationImageAlias));
+  if (alias != annotations.end()) origin.image = alias->second;
   if (const Json* status = ServerStatus(pod)) {
     origin.pulled = !kube::Text(*status, "/imageID").empty() ||
                     kube::Find(*status, "/state/running") != nullptr || LastExit(*status);

@@ -7,6 +7,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/extra_args.h"
 #include "operator/api/pod_overrides.h"
+#include "operator/api/reached.h"
 #include "operator/api/validate.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
@@ -142,20 +143,11 @@ std::string RevisionOf(const Desired& desired, const std::string& image, Spellin
   return canon.Digest();
 }
 
-// "registry:5000/quorate" of "registry:5000/quorate:0.1.0" and "...@sha256:...".
-std::string RepositoryOf(const std::string& image) {
-  const std::string name = image.substr(0, image.find('@'));
-  const std::size_t colon = name.rfind(':');
-  const std::size_t slash = name.rfind('/');
-  const bool has_tag = colon != std::string::npos && (slash == std::string::npos || colon > slash);
-  return has_tag ? name.substr(0, colon) : name;
-}
-
 // The image that this pod should have. The pod keeps the default repository that it was made with,
 // unless its image could not be pulled from there.
 std::string ImageFor(const Desired& desired, const PodOrigin& pod) {
   if (desired.default_repository.empty() || !pod.pulled) return desired.image;
-  const std::string repository = pod.default_repository.value_or(RepositoryOf(pod.image));
+  const std::string repository = pod.default_repository.value_or(api::RepositoryOf(pod.image));
   return repository.empty() ? desired.image : api::ImageOf(desired.spec(), repository);
 }
 
@@ -192,13 +184,6 @@ void SettleCare(const api::EtcdCluster& cluster, api::ClusterSpec& spec) {
   for (auto* policy : {&rebalance, &no_space}) {
     if (*policy == api::Automation::kManual) *policy = api::Automation::kOff;
   }
-}
-
-// The size that volumes have reached by themselves counts as if the spec asked for it, also for the
-// volumes of a cluster that returns to a backup.
-void SettleSize(const api::EtcdCluster& cluster, api::StorageSpec& storage) {
-  const api::Quantity& grown = cluster.status.growth.size;
-  if (grown.Units() > storage.size.Units()) storage.size = grown;
 }
 
 void Settle(Desired& desired) {
@@ -250,7 +235,9 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view de
     spec.bootstrap = BootstrapOf(desired.history.last_restore);
   SettleCompaction(cluster, spec.config);
   SettleCare(cluster, spec);
-  SettleSize(cluster, spec.storage);
+  desired.written_size = std::exchange(spec.storage.size, api::StorageSizeOf(cluster));
+  desired.written_version = spec.version;
+  api::KeepReachedVersion(desired.cluster);
   desired.installed_repository = default_repository;
   desired.installed_user_ids = default_ids;
   Settle(desired);

@@ -27,6 +27,9 @@ struct Desired {
   api::EtcdCluster cluster;
   model::History history;
   std::optional<Error> history_error;  // it cannot be read, so `history` may be outdated
+  // What the user asks for, which spec() exceeds after a rollback (operator/api/reached.h).
+  api::Quantity written_size;
+  std::string written_version;
   std::string image;
   std::string tools_image;  // has quoratectl; that of Quorate's server itself
   std::string revision;     // 10 hex digits

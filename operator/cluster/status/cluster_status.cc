@@ -21,6 +21,7 @@
 #include "operator/cluster/status/member_status.h"
 #include "operator/cluster/status/operation.h"
 #include "operator/cluster/status/planned_downtime.h"
+#include "operator/cluster/status/reached_status.h"
 #include "operator/cluster/status/warnings.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
@@ -471,6 +472,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   status.choices = plan::ListChoices(view, plan);
   status.history = cluster.status.history;
   status.volume_size = VolumeSizeOf(view);
+  status.reached = NextReached(view);
   status.fleet = observed.fleet.part;
   status.defaults = model::RecordedDefaults(cluster);
   status.full_store = plan::NextFullStore(view, plan, !outcome.error);

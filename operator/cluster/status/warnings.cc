@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <iterator>
 #include <string>
 
 #include "operator/api/extra_args.h"
@@ -17,6 +18,7 @@
 #include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update.h"
+#include "operator/cluster/status/reached_status.h"
 
 namespace quorate::op::status {
 namespace {
@@ -218,6 +220,7 @@ void FindWriters(const View& view, std::vector<api::Violation>& refused) {
 void WarnOfIgnoredSettings(const View& view, Conditions& out) {
   std::vector<api::Violation> refused = api::ExtraArgsOf(view.spec()).refused;
   FindWriters(view, refused);
+  std::ranges::move(KeptValues(view.desired()), std::back_inserter(refused));
   if (const auto quotas = plan::WantedQuotas(view); !quotas.ok()) {
     refused.push_back({"spec.quotas", quotas.error().message, false});
   }

@@ -9,6 +9,7 @@
 #include "operator/access/connection.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
+#include "operator/controllers/auth/account_removal.h"
 #include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/pki/secret_store.h"
 
@@ -59,7 +60,10 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
     return Requeue{};
   }
   // No requeue is needed: each of these states ends with a change to the EtcdCluster.
-  if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) return Requeue{};
+  if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) {
+    settled_.Forget(key);  // accounts may be deleted meanwhile
+    return Requeue{};
+  }
   const bool wanted = cluster->spec.auth.enabled;
   // `kubectl replace` removes the annotation, and `kubectl apply` can bring back an old one.
   const bool is_record_due = model::MayHaveDeletedAccounts(*cluster) ||
@@ -102,6 +106,7 @@ Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& clust
   const bool switched = problem.empty() && *is_on != cluster.spec.auth.enabled;
   const auto record = ReviewAccounts(cluster, accounts, switched, Now());
   if (record.ok()) TRY(WriteAccountRecord(live_, cluster, *record));
+  if (record.ok() && (*is_on || switched)) TRY(FinishRemovals(live_, cluster, accounts, Now()));
   if (!record.ok() && problem.empty())
     return "cannot check for deleted users and roles: " + record.error().message;
   if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return problem;

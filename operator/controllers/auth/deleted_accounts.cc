@@ -66,7 +66,7 @@ Result<model::AccountRecord> ReviewAccounts(const api::EtcdCluster& cluster,
         std::erase(deleted, name);  // somebody has created it again, so it is not ours to delete
         continue;
       }
-      TRY(kind == AccountKind::kUser ? accounts.RemoveUser(name) : accounts.RemoveRole(name));
+      TRY(accounts.Remove(kind, name));
       record.changed = now;
     }
   }

@@ -6,6 +6,7 @@
 #include "foundation/io/clock.h"
 #include "operator/access/accounts.h"
 #include "operator/api/access_validate.h"
+#include "operator/controllers/auth/account_removal.h"
 #include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/controllers/read_object.h"
 
@@ -73,20 +74,12 @@ Result<Readiness> RoleController::Sync(const api::EtcdRole& role, const api::Etc
 
 Result<Requeue> RoleController::Remove(const api::EtcdRole& role) {
   if (!HasAccessFinalizer(role.meta)) return Requeue{};
-  bool removed = false;
-  const std::string problem = TRY(members_.Remove(
-      role.meta.namespace_name, role.spec.cluster_ref.name, [&](etcdclient::Client& etcd) {
-        Status gone = access::Accounts(etcd).RemoveRole(role.meta.name);
-        removed = gone.ok();
-        return gone;
-      }));
-  if (!problem.empty()) {
-    TRY(WriteStatus(role, {false, "NotRemoved", "the role is still in etcd: " + problem}));
+  const auto problem =
+      TRY(RemoveAccount(live_, members_, {role.meta.namespace_name, role.spec.cluster_ref.name},
+                        access::AccountKind::kRole, role.meta.name, Now()));
+  if (problem) {
+    TRY(WriteStatus(role, {false, "NotRemoved", "the role is still in etcd: " + *problem}));
     return Requeue{kAccessRetryInterval};
-  }
-  if (removed) {
-    TRY(RecordDeletion(live_, {role.meta.namespace_name, role.spec.cluster_ref.name},
-                       access::AccountKind::kRole, role.meta.name, Now()));
   }
   TRY(SetAccessFinalizer(live_, resources::kEtcdRoles, role.meta, false));
   return Requeue{};

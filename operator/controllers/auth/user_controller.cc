@@ -9,9 +9,11 @@
 #include "operator/access/accounts.h"
 #include "operator/access/connection.h"
 #include "operator/api/access_validate.h"
+#include "operator/controllers/auth/account_removal.h"
 #include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/read_object.h"
+#include "operator/pki/kept_accounts.h"
 
 namespace quorate::op::controllers::auth {
 namespace {
@@ -59,6 +61,7 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
     switching_since_.Forget(key);
     secrets_.Forget(key);
     passwords_.Forget(key);
+    kept_passwords_.Forget(key);
     return Requeue{};
   }
   if (user->meta.deleted) return Remove(*user);
@@ -139,6 +142,7 @@ Result<UserController::Outcome> UserController::Sync(const api::EtcdUser& user,
   RecordSecretEvents(user, secret);
   if (secret.obstacle) return stop(*secret.obstacle);
   if (!admin.etcd) return stop(admin.obstacle);
+  TRY(KeepPassword(user, cluster, secret));
   // Adopted or restored data can have authentication enabled, regardless of the spec.
   const auto enabled = access::Accounts(*admin.etcd).IsAuthEnabled();
   const bool is_auth_on = enabled.ok() ? *enabled : cluster.spec.auth.enabled;
@@ -146,6 +150,29 @@ Result<UserController::Outcome> UserController::Sync(const api::EtcdUser& user,
   std::optional<api::Time> again = NextSwitchCheck(user, cluster, is_auth_on);
   if (!again || (secret.rotate && secret.rotate < again)) again = secret.rotate;
   return Outcome{std::move(readiness), access::ConnectionSecretName(user), again};
+}
+
+// A quota or a policy that refuses the copy does not keep the user from working.
+Status UserController::KeepPassword(const api::EtcdUser& user, const api::EtcdCluster& cluster,
+                                    const UserSecret& secret) {
+  const std::string key = kube::ToString(ObjectRef{user.meta.namespace_name, user.meta.name});
+  const std::string fingerprint =
+      Sha256::Of(cluster.meta.uid + user.meta.uid + secret.password.value_or(""));
+  if (kept_passwords_.Remaining(key, fingerprint, Now()).count() > 0) return {};
+  Status stored = pki::EditKeptAccounts(live_, cluster, [&](pki::KeptAccounts& kept) {
+    kept.passwords.erase(api::NameInEtcd(user));
+    if (secret.password && secret.generated)
+      kept.passwords[api::NameInEtcd(user)] = {*secret.password, *secret.generated};
+  });
+  if (stored.ok()) {
+    kept_passwords_.Store(key, fingerprint, Now());
+    return {};
+  }
+  const kube::Reason reason = kube::ReasonOf(stored.error());
+  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return stored;
+  events_.Record(api::ToJson(user), runtime::EventType::kWarning, "PasswordNotKept", "Reconcile",
+                 "the password would not survive a reinstallation: " + stored.error().message);
+  return {};
 }
 
 // AuthenticationController reacts to the same change of the spec, usually within a second, and no
@@ -239,24 +266,16 @@ Result<Requeue> UserController::Remove(const api::EtcdUser& user) {
   if (!HasAccessFinalizer(user.meta)) return Requeue{};
   const bool wanted = user.spec.deletion_policy == api::UserDeletion::kRevoke;
   if (wanted && TRY(FindDuplicate(user)).empty()) {
-    bool removed = false;
-    const std::string problem = TRY(members_.Remove(
-        user.meta.namespace_name, user.spec.cluster_ref.name, [&](etcdclient::Client& etcd) {
-          Status gone = access::Accounts(etcd).RemoveUser(api::NameInEtcd(user));
-          removed = gone.ok();
-          return gone;
-        }));
-    if (!problem.empty()) {
+    const auto problem =
+        TRY(RemoveAccount(live_, members_, {user.meta.namespace_name, user.spec.cluster_ref.name},
+                          access::AccountKind::kUser, api::NameInEtcd(user), Now()));
+    if (problem) {
       TRY(WriteReadiness(live_, events_, resources::kEtcdUsers, user, user,
                          {false, "NotRemoved",
-                          "the user is still in etcd: " + problem +
+                          "the user is still in etcd: " + *problem +
                               ". To leave it there, set deletionPolicy: Retain"},
                          Now()));
       return Requeue{kAccessRetryInterval};
-    }
-    if (removed) {
-      TRY(RecordDeletion(live_, {user.meta.namespace_name, user.spec.cluster_ref.name},
-                         access::AccountKind::kUser, api::NameInEtcd(user), Now()));
     }
   }
   TRY(SetAccessFinalizer(live_, resources::kEtcdUsers, user.meta, false));

@@ -36,6 +36,9 @@ class UserController : public runtime::Reconciler {
   };
 
   Result<Outcome> Sync(const api::EtcdUser& user, const api::EtcdCluster& cluster);
+  // Copies a generated password to the Secret that stays with the volumes.
+  Status KeepPassword(const api::EtcdUser& user, const api::EtcdCluster& cluster,
+                      const UserSecret& secret);
   // Records events about changes to the Secret that affect applications.
   void RecordSecretEvents(const api::EtcdUser& user, const UserSecret& secret);
   Result<Readiness> SyncToEtcd(const api::EtcdUser& user, const api::EtcdCluster& cluster,
@@ -61,6 +64,7 @@ class UserController : public runtime::Reconciler {
   access::TtlCache switching_since_;  // since when etcd has differed from spec.auth.enabled
   SecretVersions secrets_;
   VerifiedPasswords passwords_;
+  access::FingerprintCache kept_passwords_{kPasswordVerifyInterval};
 };
 
 }  // namespace quorate::op::controllers::auth

@@ -9,6 +9,7 @@
 #include "operator/kube/secret.h"
 #include "operator/model/trust.h"
 #include "operator/model/urls.h"
+#include "operator/pki/kept_accounts.h"
 #include "operator/pki/root_secret.h"
 #include "operator/pki/secret_store.h"
 
@@ -164,10 +165,37 @@ bool HasCredential(const api::EtcdUser& user, const Connection& connection) {
          !connection.password.empty();
 }
 
+// A new EtcdUser gets the password that was kept with the volumes. One whose Secret was deleted
+// does not, because that is how a password is replaced.
+Result<Connection> PreviousConnection(kube::Client& live, const api::EtcdUser& user,
+                                      const api::EtcdCluster& cluster, const MaybeSecret& secret,
+                                      api::Time now) {
+  if (secret) return access::ReadConnection(*secret);
+  Connection connection;
+  if (!user.status.secret_name.empty()) return connection;
+  const pki::KeptAccounts kept = TRY(pki::ReadKeptAccounts(live, cluster));
+  const auto found = kept.passwords.find(api::NameInEtcd(user));
+  if (found == kept.passwords.end() || found->second.expires.value_or(now) < now) return connection;
+  connection.password = found->second.password;
+  connection.generated = found->second.generated;
+  return connection;
+}
+
+// A supplied password appears only under the keys that ask for it. While `supplied` is empty, they
+// keep their value.
 Status StoreConnection(kube::Client& live, const api::EtcdUser& user, const MaybeSecret& before,
-                       const Connection& connection) {
+                       const Connection& connection, std::string supplied) {
   Json secret = access::WriteConnection(user, connection);
-  pki::AddRequestedFields(user.spec.connection_secret, secret);
+  const auto& requested = user.spec.connection_secret;
+  if (requested && user.spec.password_secret_ref && connection.password.empty()) {
+    for (const auto& [key, content] : requested->keys) {
+      if (content == "password" && supplied.empty() && before)
+        supplied = kube::SecretValue(*before, key);
+    }
+    secret["stringData"]["password"] = supplied;
+  }
+  pki::AddRequestedFields(requested, secret);
+  if (connection.password.empty()) secret["stringData"].erase("password");
   return pki::StoreSecret(
       live, before, secret,
       {.keys = {"tls.crt", "tls.key", "password"}, .annotations = {access::kAnnotationGenerated}});
@@ -200,7 +228,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
     return out;
   }
   if (!before && !admin.etcd && user.status.secret_name.empty()) return out;
-  Connection connection = before ? access::ReadConnection(*before) : Connection();
+  Connection connection = TRY(PreviousConnection(live, user, cluster, before, now));
   connection.endpoints = model::ServiceUrl(cluster);
   connection.trusted = admin.tls.ca;
   connection.username = api::NameInEtcd(user);
@@ -221,7 +249,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
   if (can_update_etcd && !no_certificate) EnsurePassword(random, user, now, connection);
   const bool existed = !user.status.secret_name.empty();
   if (before || (!no_certificate && HasCredential(user, connection))) {
-    TRY(StoreConnection(live, user, before, connection));
+    TRY(StoreConnection(live, user, before, connection, no_password ? "" : supplied));
     out.is_recreated = !before && existed;
   } else if (!out.obstacle) {
     out.obstacle = {
@@ -235,6 +263,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
   if (out.obstacle) return out;
   if (!user.spec.client_certificate)
     out.password = supplied.empty() ? connection.password : supplied;
+  out.generated = connection.generated;
   if (connection.generated && user.spec.rotate_after) {
     out.rotate =
         *connection.generated + std::chrono::ceil<std::chrono::seconds>(*user.spec.rotate_after);

@@ -27,6 +27,7 @@ struct UserSecret {
   // Secret that the obstacle does not affect are still updated.
   std::optional<Obstacle> obstacle;
   std::optional<std::string> password;  // for etcd; nullopt: certificate authentication
+  std::optional<api::Time> generated;   // when the operator made the password, if it did
   std::optional<api::Time> rotate;      // time of the next password rotation
   bool is_replaced = false;             // applications must reload the password
   bool is_recreated = false;            // the Secret had been deleted

@@ -6,18 +6,22 @@
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
+#include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/backup/store_finalizer.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/controllers/backup/store_listing.h"
-#include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/kstatus.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/read_object.h"
+#include "operator/controllers/served_cluster.h"
+#include "operator/model/restore_target.h"
+#include "operator/model/served_spec.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -52,6 +56,17 @@ void SetFindings(api::EtcdBackupStore& store, const StoreFindings& findings, api
   SetCondition(store, kWritable, findings.writable, now);
   SetCondition(store, kClockInSync, findings.clock, now);
   store.status.last_checked = now;
+}
+
+// The objects whose storeRef or copyStoreRef, below the pointer `parent`, names the store.
+template <typename T>
+Result<std::vector<T>> ListUsersOfStore(kube::Reader& cached, const kube::Resource& resource,
+                                        const std::string& parent, const kube::ObjectRef& store) {
+  auto objects = TRY(cached.ListByField(resource, store.ns, parent + "/storeRef/name", store.name));
+  const auto copies =
+      TRY(cached.ListByField(resource, store.ns, parent + "/copyStoreRef/name", store.name));
+  objects.insert(objects.end(), copies.begin(), copies.end());
+  return ParseObjects<T>(objects);
 }
 
 // Whether the last check was of the store as its spec is now.
@@ -150,7 +165,8 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
       TRY(ReadObject<api::EtcdBackupStore>(cached_, events_, resources::kEtcdBackupStores, ref));
   if (!read) return Requeue{};
   api::EtcdBackupStore& store = *read;
-  if (store.meta.deleted) return Requeue{};
+  const bool is_held = TRY(SyncStoreFinalizer(live_, cached_, events_, ref));
+  if (store.meta.deleted && !is_held) return Requeue{};
   // Every change of a backup in the store comes here, and the pass looks at all of them. A listing
   // is not delayed, because a user waits for it.
   const auto delay = throttle_.RemainingDelay(ref);
@@ -159,7 +175,8 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   const api::BackupStoreStatus before = store.status;
   store.status.query.reset();
   bool checking = false;
-  const auto backups = TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
+  const auto backups =
+      TRY(ListUsersOfStore<api::EtcdBackup>(cached_, resources::kEtcdBackups, "/spec", ref));
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
@@ -191,7 +208,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   SetKstatusFromReady(store.status.conditions, checking && !IsChecked(store));
   store.status.observed_generation = store.meta.generation;
   TRY(WriteStatus(store, before));
-  return Requeue{checking || listing ? kFollow : kLookAgain};
+  return Requeue{checking || listing || store.meta.deleted ? kFollow : kLookAgain};
 }
 
 Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBackupStore& store,
@@ -208,12 +225,12 @@ Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBacku
 
 Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& store) {
   const std::string& ns = store.meta.namespace_name;
-  const auto clusters = TRY(ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, ns));
+  const auto clusters = TRY(ListUsersOfStore<api::EtcdCluster>(
+      cached_, resources::kEtcdClusters, "/spec/archive", {ns, store.meta.name}));
   for (const api::EtcdCluster& cluster : clusters) {
     const auto& archive = cluster.spec.archive;
     if (!archive) continue;
     const api::LocalRef self{store.meta.name};
-    if (archive->store_ref != self && archive->copy_store_ref != self) continue;
     const std::string problem =
         archive->store_ref == self
             ? backup_contract::Pointer(backup_contract::kProblemField)
@@ -250,16 +267,18 @@ Result<bool> StoreController::Check(api::EtcdBackupStore& store, bool doubted) {
   return outdated;
 }
 
-// Runs where the first cluster of the namespace runs, because images may need its pull secrets and
-// nodes its tolerations.
+// The pod runs like a cluster's members, because it may need their registry, pull Secrets and
+// tolerations. The image is the last one that has served, so that a bad update does not affect the
+// store.
 Result<JobSpec> StoreController::MakeSpec(const api::EtcdBackupStore& store,
                                           const std::string& name) {
-  const auto clusters = TRY(
-      ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, store.meta.namespace_name));
   JobSpec spec = runner_.MakeSpec(api::ToJson(store), name, nullptr);
-  if (!clusters.empty()) {
-    const auto first = TRY(ReadClusterOfFleet(cached_, clusters.front()));
-    spec.placement = runner_.MakeSpec({}, name, &first.cluster).placement;
+  auto cluster = TRY(FindServedCluster(cached_, spec.owner));
+  if (!cluster) return spec;
+  spec.placement = runner_.MakeSpec({}, name, &*cluster).placement;
+  model::ReadPodParts(cluster->status.update.served_spec, cluster->spec);
+  if (!cluster->spec.image.repository.empty()) {
+    spec.image = model::ResolverImageOf(cluster->spec, api::RepositoryOf(spec.image));
   }
   return spec;
 }

@@ -8,6 +8,7 @@
 #include "foundation/base/strings.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
+#include "operator/api/reached.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/find_object.h"
@@ -62,8 +63,7 @@ Json ManifestOfCluster(api::EtcdCluster cluster) {
     if (!spec.config.auto_compaction) spec.config.auto_compaction.emplace().retention = "0";
     if (!spec.maintenance.no_space) spec.maintenance.no_space = api::Automation::kOff;
   }
-  const api::Quantity& grown = cluster.status.growth.size;
-  if (grown.Units() > spec.storage.size.Units()) spec.storage.size = grown;
+  spec.storage.size = api::StorageSizeOf(cluster);
   // The limit of autoGrow must be above the size, and the default quota follows that limit.
   if (spec.storage.auto_grow &&
       spec.storage.auto_grow->limit.Units() <= spec.storage.size.Units()) {

@@ -13,12 +13,15 @@
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/backup/store_finalizer.h"
 #include "operator/controllers/cluster/data_source.h"
 #include "operator/controllers/cluster/maintenance_windows.h"
 #include "operator/controllers/cluster/step_reader.h"
 #include "operator/controllers/cluster/transitions.h"
+#include "operator/controllers/cluster/uninstall_guard.h"
 #include "operator/controllers/cluster/volume_protection.h"
 #include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/inherited_metadata.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/task/task_gate.h"
 
@@ -74,6 +77,13 @@ Result<api::EtcdCluster> RepairHistory(kube::Client& live, api::EtcdCluster clus
   return api::FromJson<api::EtcdCluster>(*written);
 }
 
+// For upkeep that must not hold up the plan. The next pass tries it again.
+template <typename Outcome>
+void WarnIfFailed(const Outcome& done, const char* message, const ObjectRef& cluster) {
+  if (done.ok() || kube::IsConflict(done.error()) || kube::IsNotFound(done.error())) return;
+  log::Warn(message, {{"cluster", ToString(cluster)}, {"error", done.error().message}});
+}
+
 double ConditionValue(api::ConditionStatus status) {
   switch (status) {
     case api::ConditionStatus::kTrue:
@@ -102,10 +112,7 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
       losses_(cached, {live, cached, events, options_.default_repository, options_.user_ids}) {}
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
-  if (const Status done = ProtectVolumes(live_, cached_, ref); !done.ok()) {
-    log::Warn("failed to annotate PVCs",
-              {{"cluster", ToString(ref)}, {"error", done.error().message}});
-  }
+  WarnIfFailed(ProtectVolumes(live_, cached_, ref), "failed to annotate PVCs", ref);
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
     metrics_.ForgetCluster(ref.ns, ref.name);
@@ -121,8 +128,18 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
                    cluster.error().message);
     return Requeue{};
   }
+  WarnIfFailed(SyncUninstallGuard(live_, cached_, *cluster),
+               "failed to update the deletion protection of the Helm release", ref);
   auto pass = Begin(*cluster);
   if (!pass.ok()) return Refused(*cluster, pass.error());
+  if (const auto& store = pass->cluster.spec.deletion.backup_store_ref) {
+    WarnIfFailed(backup::SyncStoreFinalizer(live_, cached_, events_, {ref.ns, store->name}),
+                 "failed to keep the store of the final backup", ref);
+  }
+  if (!pass->cluster.spec.paused) {
+    WarnIfFailed(UpdateInheritedMetadata(live_, cached_, pass->cluster),
+                 "failed to update inherited labels and annotations", ref);
+  }
   const Status looked = Look(*pass, cached_);
   if (!looked.ok()) return Unreadable(*cluster, looked.error());
   if (pass->plan.step() || model::AnnotationsToRepair(*cluster) ||

@@ -9,6 +9,7 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
+#include "operator/api/reached.h"
 #include "operator/api/restore_validate.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/act/annotate_cluster.h"
@@ -112,8 +113,8 @@ api::EtcdCluster MakeInspectionCluster(const api::EtcdRestore& restore,
   inspection.spec.storage = live.spec.storage;
   inspection.spec.config = live.spec.config;
   inspection.spec.config.read_only = true;
-  // The data may need the size to which the live volumes have grown automatically.
-  const api::Quantity& grown = live.status.growth.size;
+  // The data may need the size to which the live volumes have grown.
+  const api::Quantity grown = api::StorageSizeOf(live);
   if (grown.Units() > inspection.spec.storage.size.Units()) {
     inspection.spec.storage.size = grown;
     inspection.spec.storage.auto_grow.reset();
@@ -123,6 +124,7 @@ api::EtcdCluster MakeInspectionCluster(const api::EtcdRestore& restore,
   inspection.spec.resources = live.spec.resources;
   inspection.spec.scheduling = live.spec.scheduling;
   inspection.spec.pod = live.spec.pod;
+  inspection.spec.inherited_metadata = live.spec.inherited_metadata;
   inspection.spec.auth = live.spec.auth;
   if (live.spec.tls.mode == api::TlsMode::kNone) inspection.spec.tls.mode = api::TlsMode::kNone;
   inspection.spec.bootstrap.emplace().restore = restore.spec.source;
@@ -213,6 +215,7 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
   if (input.cluster && input.cluster->meta.deleted) input.cluster.reset();
   if (input.cluster) {
     input.cluster = TRY(ReadClusterOfFleet(cached_, *std::move(input.cluster))).cluster;
+    api::KeepReachedVersion(*input.cluster);
     input.cluster = model::WithoutUnapprovedUpdate(*std::move(input.cluster));
   }
   input.source = TRY(FindSource(restore, input.cluster));

@@ -46,5 +46,5 @@ wait_for "the schedule has taken a backup" 120 has_backup
 tell "--- uninstall, and install again"
 helm helm uninstall orders --wait --timeout 5m
 has_backup || fail "helm uninstall has deleted the backups"
-helm helm install orders "$CHART" -f "$LOGS/values.yaml" --set replicas=3 --set spec.bootstrap.adopt=true --wait --timeout 10m
+helm helm install orders "$CHART" -f "$LOGS/values.yaml" --set replicas=3 --wait --timeout 10m
 expect_equal "the data" value "$(as_app get /app/key --print-value-only)"

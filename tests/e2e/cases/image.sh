@@ -14,7 +14,7 @@ spec:
   terminationGracePeriodSeconds: 0
   containers:
   - name: look
-    image: quorate.dev/quorate:$VERSION
+    image: quorate.invalid/quorate:$VERSION
     imagePullPolicy: Never
     command: [sleep, "300"]
     securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -18,7 +18,7 @@ expect_equal "printed columns" "NAME READY VERSION STATUS" "$(kn get etcdcluster
 
 tell "the same on a cluster that the user names, and down again"
 current() { PATH=$PARTS:$PATH "$ROOT/deploy/quickstart.sh" "$@" --cluster current >"$LOGS/current.txt" 2>&1 || { tail -30 "$LOGS/current.txt" >&2; fail "quickstart $* --cluster current"; }; }
-current --image "quorate.dev/quorate:$VERSION"
+current --image "quorate.invalid/quorate:$VERSION"
 expect_match "it shows the key" 'get quickstart/hello: written' "$(cat "$LOGS/current.txt")"
 current down
 expect_nothing "clusters left" kn get etcdclusters -o name

@@ -3,6 +3,7 @@
 # shellcheck shell=bash source=../disasters.sh
 . "$HERE/disasters.sh"
 "$ROOT/deploy/local/parts.sh" registry release krew minio >/dev/null
+"$ROOT/deploy/packages.sh" release >&2
 own_cluster release --nodes 2
 state=${KUBECONFIG%/*} subnet=$(cat "${KUBECONFIG%/*}/subnet")
 REGISTRY=10.$subnet.0.1:5000 USER_DIR=$(mktemp -d) DIST=$USER_DIR/dist
@@ -35,7 +36,7 @@ verify verify-blob --bundle "$DIST/SHA256SUMS.sigstore.json" "$DIST/SHA256SUMS" 
 for arch in amd64 arm64; do
   digest=$(skopeo inspect --tls-verify=false --raw "docker://$IMAGE" | jq -r ".manifests[] | select(.platform.architecture == \"$arch\").digest")
   verify verify-attestation --allow-http-registry --type spdxjson "${IMAGE%:*}@$digest" >/dev/null || fail "no SBOM is attested for $arch"
-  for package in libssl3 librocksdb-dev libgrpc++-dev; do
+  for package in libssl3t64 librocksdb-dev libgrpc++-dev; do
     expect_match "the SBOM" "^pkg:deb/debian/${package//+/(%2B|[+])}@.*arch=$arch" \
       "$(jq -r '.packages[].externalRefs[]?.referenceLocator' "$DIST/quorate-$VERSION-$arch.spdx.json")"
   done
@@ -78,5 +79,5 @@ K delete -f "$DIST/install.yaml" >/dev/null
 sed -n '/^```yaml/,/^```$/{/^```/d; p}' "$ROOT/docs/troubleshoot/new-kubernetes.md" | sed -e "s/etcd-backups/$BUCKET/" \
   -e "s/ACCESS_KEY_ID: .*/ACCESS_KEY_ID: $S3_USER/; s/SECRET_ACCESS_KEY: .*/SECRET_ACCESS_KEY: $S3_PASSWORD/" \
   -e "s|region: .*|endpoint: http://$S3_HOST:9000|" >store.yaml
-QUORATE_BIN=$KREW_ROOT/bin follow troubleshoot/new-kubernetes -e "s|oci://quorate.dev/|--plain-http oci://$REGISTRY/etcd/|; s|store.yaml|$USER_DIR/store.yaml|"
+QUORATE_BIN=$KREW_ROOT/bin follow troubleshoot/new-kubernetes -e "s|oci://quorate.invalid/|--plain-http oci://$REGISTRY/etcd/|; s|store.yaml|$USER_DIR/store.yaml|"
 expect_equal "the recovered value" 42 "$(ectl orders get order --print-value-only)"

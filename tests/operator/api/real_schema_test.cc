@@ -107,6 +107,20 @@ TEST_F(RealSchemaTest, AVersionThatNoMemberHasRunCanBeReverted) {
   EXPECT_EQ(Change(unknown, {{"version", "0.3.0"}}), "");
 }
 
+TEST_F(RealSchemaTest, AnEarlierSpecIsAcceptedIfTheOperatorKeepsWhatItCannotUndo) {
+  const Json reached = {{"version", "0.4.0"}, {"storageSize", "8Gi"}, {"restoreSource", "b"}};
+  const std::string name =
+      Formed({{"version", "0.4.0"}}, {{"newestVersion", "0.4.0"}, {"reached", reached}});
+  EXPECT_EQ(Change(name, {{"version", "0.2.0"}, {"storage", {{"size", "1Gi"}}}}), "");
+  EXPECT_EQ(Change(name, {{"version", "0.4.0"}}), "");
+  const auto restore = [&](const char* backup) {
+    return Change(name, {{"bootstrap", {{"restore", {{"backupRef", {{"name", backup}}}}}}}});
+  };
+  EXPECT_THAT(restore("other"), HasSubstr("cannot be added"));
+  EXPECT_EQ(restore("b"), "");
+  EXPECT_EQ(Change(name, {{"pod", {{"labels", {{"app.kubernetes.io/part-of", "shop"}}}}}}), "");
+}
+
 TEST_F(RealSchemaTest, AnyVersionAndStorageAreAcceptedBeforeBootstrap) {
   const Json cluster = Cluster({{"version", "3.6.14"}});
   ASSERT_TRUE(client_->Create(resources::kEtcdClusters, cluster).ok());

@@ -113,6 +113,8 @@ void AppendClusterCases(std::vector<Violations>& out) {
           OfCluster(
               [](ClusterSpec& s) { s.services.client.labels["app.kubernetes.io/name"] = "x"; }),
           OfCluster([](ClusterSpec& s) { s.services.client.annotations["quorate.dev/x"] = "x"; }),
+          OfCluster([](ClusterSpec& s) { s.inherited_metadata.emplace().labels["a"] = "/"; }),
+          OfCluster([](ClusterSpec& s) { s.inherited_metadata.emplace().annotations["/"] = ""; }),
           OfCluster([](ClusterSpec& s) { Restore(s); }),
           OfCluster([](ClusterSpec& s) { Restore(s).store_ref.emplace(LocalRef{"s"}); }),
           OfCluster([](ClusterSpec& s) { s.image.repository = "registry:5000/q:0.1.0"; }),

@@ -64,6 +64,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.options.server_image_repository = "quorate";
   wiring.options.pod_name = name;
   wiring.identity = name;
+  wiring.own_image = own_image;
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;
   wiring.connect = [faults = process->faults.get()](

@@ -69,6 +69,7 @@ class Scene {
   std::function<void(MemberReport&)> amend_answer;
   std::function<void()> after_each_second;       // for invariants; may be empty
   std::function<std::string()> archiver_status;  // what an archive pod reports; may be empty
+  OwnImage own_image;                            // of the operators that start from now on
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator has looped without ever becoming idle

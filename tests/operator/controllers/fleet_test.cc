@@ -181,7 +181,7 @@ TEST_F(FleetTest, ADefaultSizeBelowTheVolumesIsReportedAndLowersNoQuota) {
   Pass(100);
   EXPECT_EQ(MembersWith("--quota-backend-bytes=6871947672"), 3);
   EXPECT_EQ(MembersWith("--max-txn-ops=500"), 3) << "the other defaults apply";
-  EXPECT_THAT(kube::Text(cluster_.Status(), "/fleet/problem"), HasSubstr("storage.size stays 8Gi"));
+  EXPECT_THAT(cluster_.Status()["conditions"].dump(), HasSubstr("storage.size: stays 8Gi"));
 }
 
 TEST_F(FleetTest, DefaultsThatContradictAClustersSpecLeaveItWithThePreviousOnes) {

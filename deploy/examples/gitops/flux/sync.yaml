@@ -8,14 +8,7 @@ spec:
   sourceRef: {kind: GitRepository, name: flux-system}
   path: ./deploy/manifests
   images:
-    - {name: quorate.dev/quorate, newName: registry.example.com/quorate}
-  # The members' default image is an argument, which `images` does not rewrite.
-  patches:
-    - target: {kind: Deployment, name: quorate-operator}
-      patch: |
-        - op: replace
-          path: /spec/template/spec/containers/0/args/0
-          value: --server-image-repository=registry.example.com/quorate
+    - {name: quorate.invalid/quorate, newName: registry.example.com/quorate}
   interval: 1h
   wait: true
   # Pruning a CRD would delete every cluster.

@@ -184,10 +184,13 @@ spec:
                       description: Additional labels of the Secret.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            Secret labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
-                            another prefix
+                            Secret labels under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
@@ -203,10 +206,13 @@ spec:
                       description: Additional annotations of the Secret, for example for a tool that copies Secrets.
                       maxProperties: 32
                       x-kubernetes-validations:
-                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                        - rule: >-
+                            self.all(key, !key.startsWith('quorate.dev/') && !(key in ['app.kubernetes.io/name',
+                            'app.kubernetes.io/instance', 'app.kubernetes.io/component',
+                            'app.kubernetes.io/managed-by']))
                           message: >-
-                            Secret annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
-                            choose another prefix
+                            Secret annotations under quorate.dev/, and app.kubernetes.io/name, instance, component and
+                            managed-by, are reserved for the operator; choose another key
                         - rule: >-
                             self.all(key,
                             key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))

@@ -51,17 +51,13 @@ std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
       return std::string("spec.tls.mode to be ") + (volume->encrypted ? "SelfSigned" : "None") +
              ", as before, because the members' peer URLs depend on it";
     }
-    if (volume->asked.Units() > view.spec().storage.size.Units()) {
-      return "spec.storage.size to be at least " + volume->asked.text + ", the size of " +
-             volume->name;
-    }
   }
   return "";
 }
 
 Verdict TakeOver(const View& view, const Volumes& volumes) {
   if (const std::string obstacle = ObstacleToAdoption(view, volumes); !obstacle.empty()) {
-    return kAdopt.Stop("spec.bootstrap.adopt is true", obstacle);
+    return kAdopt.Stop("the cluster is to adopt the PVCs of an earlier one", obstacle);
   }
   const VolumeFacts& first = *volumes.front();
   const std::string why = "the cluster is adopting the data of an earlier cluster with this name";
@@ -93,7 +89,7 @@ Verdict Adopt(const View& view) {
     return kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
                        "such a PVC, or spec.bootstrap.adopt to be false");
   }
-  if (bootstrap.adopt) return TakeOver(view, volumes);
+  if (bootstrap.adopt || bootstrap.adopt_if_present == true) return TakeOver(view, volumes);
   const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };
   if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // left to IdentityConflict
   return kAdopt.Stop(

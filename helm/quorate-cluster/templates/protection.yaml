@@ -1,0 +1,13 @@
+{{- if (include "quorate-cluster.spec" . | fromYaml).deletionProtection }}
+# The operator keeps an object of this name, which Helm may not delete while the cluster is protected. Replacing it is
+# the first step of helm uninstall, so a refused uninstall changes nothing.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- $name := printf "%s.deletion-protection" (include "quorate-cluster.name" .) }}
+  {{- $metadata := include "quorate-cluster.metadata" (list . "PodDisruptionBudget" $name) | fromYaml }}
+  {{- $hook := dict "helm.sh/hook" "pre-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- merge (dict "annotations" $hook) $metadata | toYaml | nindent 2 }}
+spec:
+  maxUnavailable: 1
+{{- end }}

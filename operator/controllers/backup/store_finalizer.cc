@@ -1,0 +1,37 @@
+#include "operator/controllers/backup/store_finalizer.h"
+
+#include <optional>
+#include <string>
+
+#include "operator/api/etcd_backup_store.h"
+#include "operator/controllers/read_object.h"
+#include "operator/kube/finalizer.h"
+
+namespace quorate::op::controllers::backup {
+
+namespace resources = kube::resources;
+
+Result<bool> SyncStoreFinalizer(kube::Client& live, kube::Reader& cached,
+                                runtime::EventRecorder& events, const kube::ObjectRef& ref) {
+  const auto store =
+      TRY(ReadObject<api::EtcdBackupStore>(cached, events, resources::kEtcdBackupStores, ref));
+  if (!store) return false;
+  std::optional<std::string> cluster;
+  for (const char* field : {"/spec/deletion/backupStoreRef/name",
+                            "/status/fleet/defaults/deletion/backupStoreRef/name"}) {
+    const auto found = TRY(cached.ListByField(resources::kEtcdClusters, ref.ns, field, ref.name));
+    if (!found.empty()) cluster = kube::Name(*found.front());
+  }
+  if (cluster && store->meta.deleted) {
+    events.Record(api::ToJson(*store), runtime::EventType::kNormal, "NeededForFinalBackup",
+                  "Delete",
+                  "the store stays until EtcdCluster " + *cluster +
+                      " is gone, or no longer names it in spec.deletion.backupStoreRef");
+    return true;
+  }
+  TRY(kube::SetFinalizer(live, resources::kEtcdBackupStores, store->meta, kStoreFinalizer,
+                         cluster.has_value()));
+  return cluster.has_value();
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,230 @@
+// The whole operator, with objects that are created, reverted and deleted as Helm does it.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operator/access/accounts.h"
+#include "operator/kube/secret.h"
+#include "tests/operator/app/scene.h"
+
+namespace quorate::op::app {
+namespace {
+
+using kube::Json;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+namespace resources = kube::resources;
+
+class HelmReleaseTest : public testing::Test {
+ protected:
+  void Install(const std::vector<std::string>& users, const Json& values = Json::object()) {
+    Json spec = {{"replicas", 1},
+                 {"version", "0.1.0"},
+                 {"auth", {{"enabled", true}}},
+                 {"storage", {{"size", "1Gi"}}},
+                 {"bootstrap", {{"adoptIfPresent", true}}}};
+    spec.merge_patch(values);
+    scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
+    scene_.Put(resources::kEtcdClusters, "a", spec);
+    for (const std::string& user : users) AddUser(user);
+    Settle();
+  }
+  void AddUser(const std::string& name) {
+    scene_.Put(
+        resources::kEtcdRoles, name,
+        {{"clusterRef", {{"name", "a"}}}, {"permissions", {{{"type", "Read"}, {"prefix", "/"}}}}});
+    scene_.Put(resources::kEtcdUsers, name, {{"clusterRef", {{"name", "a"}}}, {"roles", {name}}});
+  }
+  void Upgrade(const Json& values) {
+    scene_.ChangeSpec([&](Json& spec) { spec.merge_patch(values); });
+    Settle();
+  }
+  void Settle() {
+    scene_.Pass(40);
+    EXPECT_TRUE(scene_.Until([&] { return scene_.Condition("Ready") == "True"; }))
+        << scene_.Diagnostics();
+  }
+  void Uninstall() {
+    const auto kinds = {resources::kEtcdBackupStores, resources::kEtcdClusters,
+                        resources::kEtcdRoles, resources::kEtcdUsers};
+    for (const kube::Resource& kind : kinds) {
+      for (const std::string& name : scene_.Names(kind)) scene_.api.Delete(kind, {"default", name});
+    }
+    for (const kube::Resource& kind : kinds) {
+      EXPECT_TRUE(scene_.Until([&] { return scene_.Names(kind).empty(); })) << scene_.Diagnostics();
+    }
+    scene_.Pass(5);
+  }
+  std::string Password(const std::string& user, const std::string& key = "password") const {
+    return kube::SecretValue(scene_.Get(resources::kSecrets, user + "-connection"), key);
+  }
+  std::vector<std::string> AccountsInEtcd(access::AccountKind kind = access::AccountKind::kUser) {
+    const auto etcd = scene_.etcd.Connect({"https://a-client.default.svc:2379"}, "root");
+    auto names = access::Accounts(*etcd).List(kind).value();
+    std::erase(names, "root");
+    return names;
+  }
+  Json MemberPod() const {
+    return scene_.Get(resources::kPods, scene_.Names(resources::kEtcdMembers).at(0));
+  }
+  std::string Conditions() const { return scene_.Cluster()["status"]["conditions"].dump(); }
+  // The objects whose label "team" has another value.
+  std::vector<std::string> NotOfTeam(const std::string& team) const {
+    std::vector<std::string> names;
+    for (const kube::Resource& kind :
+         {resources::kPods, resources::kPersistentVolumeClaims, resources::kServices,
+          resources::kSecrets, resources::kEtcdMembers, resources::kPodDisruptionBudgets}) {
+      for (const Json& object : scene_.api.All(kind, "default")) {
+        if (kube::Label(object, "team") != team) names.push_back(kube::Name(object));
+      }
+    }
+    return names;
+  }
+
+  Scene scene_;
+};
+
+TEST_F(HelmReleaseTest, AReinstallKeepsDeclaredPasswordsAndRemovesOtherAccounts) {
+  Install({"app", "late", "old"});
+  const std::string app = Password("app");
+  const std::string late = Password("late");
+  const std::string old = Password("old");
+  const auto ids = scene_.Ids();
+  Uninstall();
+  ASSERT_NE(Password("app"), app);
+  scene_.StartOperator();
+  Install({"app"});
+  EXPECT_EQ(scene_.Ids(), ids);
+  EXPECT_EQ(Password("app"), app);
+  EXPECT_THAT(AccountsInEtcd(), ElementsAre("app"));
+  EXPECT_THAT(AccountsInEtcd(access::AccountKind::kRole), ElementsAre("app"));
+  AddUser("late");
+  Settle();
+  EXPECT_EQ(Password("late"), late);
+  scene_.clock().Advance(std::chrono::hours(2));
+  AddUser("old");
+  Settle();
+  EXPECT_THAT(Password("old"), testing::Not(testing::AnyOf(old, "")));
+}
+
+TEST_F(HelmReleaseTest, AUserThatIsDeletedAloneLosesItsPasswordAlsoDuringHibernation) {
+  Install({"app", "other"});
+  const std::string leaked = Password("app");
+  scene_.api.Delete(resources::kEtcdUsers, {"default", "app"});
+  scene_.Pass(5);
+  scene_.Apply(0);
+  scene_.Pass(60);
+  scene_.api.Delete(resources::kEtcdUsers, {"default", "other"});
+  scene_.Pass(5);
+  EXPECT_THAT(scene_.Names(resources::kEtcdUsers), IsEmpty());
+  scene_.Put(resources::kEtcdUsers, "app", {{"clusterRef", {{"name", "a"}}}});
+  Upgrade({{"replicas", 1}});
+  EXPECT_THAT(AccountsInEtcd(), ElementsAre("app"));
+  EXPECT_NE(Password("app"), leaked);
+}
+
+TEST_F(HelmReleaseTest, NoSecretOutlivesTheVolumes) {
+  Install({"app"}, {{"storage", {{"reclaim", {{"onDelete", "Delete"}}}}}});
+  Uninstall();
+  EXPECT_THAT(scene_.Names(resources::kSecrets), IsEmpty());
+}
+
+TEST_F(HelmReleaseTest, ASuppliedPasswordIsCopiedOnlyToTheRequestedKey) {
+  Json secret = kube::MakeObject(resources::kSecrets, {"default", "own"});
+  secret["data"]["p"] = "c2VjcmV0";
+  scene_.api.Put(resources::kSecrets, secret);
+  scene_.Put(resources::kEtcdUsers, "app",
+             {{"clusterRef", {{"name", "a"}}},
+              {"passwordSecretRef", {{"name", "own"}, {"key", "p"}}},
+              {"connectionSecret", {{"keys", {{"ETCD_PASSWORD", "password"}}}}}});
+  Install({});
+  EXPECT_EQ(Password("app"), "");
+  scene_.Apply(0);
+  scene_.Pass(400);
+  EXPECT_EQ(Password("app", "ETCD_PASSWORD"), "secret");
+}
+
+TEST_F(HelmReleaseTest, TheStoreStaysForTheFinalBackup) {
+  Install({}, {{"deletion", {{"backupStoreRef", {{"name", "s"}}}}}});
+  Uninstall();
+  EXPECT_EQ(kube::Text(scene_.Get(resources::kEtcdBackups, "a-last"), "/status/phase"),
+            "Completed");
+}
+
+TEST_F(HelmReleaseTest, ARollbackAndAReinstallKeepTheGrownSize) {
+  Install({});
+  Upgrade({{"storage", {{"size", "2Gi"}}}});
+  const Json pod = MemberPod();
+  Upgrade({{"storage", {{"size", "1Gi"}}}});
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+  EXPECT_THAT(Conditions(), HasSubstr("spec.storage.size: stays 2Gi"));
+  Uninstall();
+  scene_.after_each_second = [&] {
+    for (const Json& any : scene_.api.All(resources::kPods, "default")) {
+      EXPECT_THAT(any.dump(), HasSubstr("--quota-backend-bytes=1717986912"));
+    }
+  };
+  Install({});
+  EXPECT_THAT(Conditions(), HasSubstr("spec.storage.size: stays 2Gi"));
+  Upgrade({{"storage", {{"size", "2Gi"}}}});
+  EXPECT_EQ(scene_.Condition("SpecPartlyIgnored"), "");
+}
+
+TEST_F(HelmReleaseTest, AVolumeThatWasExpandedByHandRestartsNoMember) {
+  Install({});
+  const Json pod = MemberPod();
+  scene_.api.Mutate(resources::kPersistentVolumeClaims,
+                    {"default", scene_.Names(resources::kPersistentVolumeClaims).at(0)},
+                    [](Json& claim) { claim["spec"]["resources"]["requests"]["storage"] = "3Gi"; });
+  Settle();
+  EXPECT_EQ(kube::Text(scene_.Cluster(), "/status/volumeSize"), "3Gi");
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+}
+
+TEST_F(HelmReleaseTest, ARollbackKeepsTheMinorVersionAndRevertsTheRest) {
+  scene_.amend_answer = [](MemberReport& report) {
+    if (!report.version.empty()) report.version = report.server.version = "0.2.0";
+  };
+  Install({}, {{"version", "0.2.0"}});
+  Upgrade({{"version", "0.1.0"}, {"image", {{"tag", "old"}}}, {"config", {{"maxTxnOps", 500}}}});
+  EXPECT_EQ(kube::Text(MemberPod(), "/spec/containers/0/image"), "quorate:0.2.0");
+  EXPECT_THAT(MemberPod().dump(), HasSubstr("--max-txn-ops=500"));
+  EXPECT_THAT(Conditions(), HasSubstr("spec.version: stays 0.2.0"));
+}
+
+TEST_F(HelmReleaseTest, InheritedLabelsReachEveryObjectWithoutARestart) {
+  const auto labels = [](const Json& team) {
+    return Json{{"inheritedMetadata", {{"labels", {{"team", team}, {"tier", "inherited"}}}}}};
+  };
+  Json values = labels("a");
+  values["replicas"] = 3;
+  values["pod"]["labels"]["tier"] = "own";
+  values["archive"]["storeRef"]["name"] = "s";
+  Install({"app"}, values);
+  const Json pod = MemberPod();
+  EXPECT_THAT(NotOfTeam("a"), IsEmpty());
+  Upgrade(labels("b"));
+  EXPECT_THAT(NotOfTeam("b"), IsEmpty());
+  Upgrade({{"inheritedMetadata", nullptr}});
+  EXPECT_THAT(NotOfTeam(""), IsEmpty());
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+  EXPECT_EQ(kube::Label(MemberPod(), "tier"), "own");
+}
+
+TEST_F(HelmReleaseTest, NewPodsGetTheOperatorsDigestAndRunningOnesKeepTheirs) {
+  scene_.api.Put(resources::kSecrets,
+                 kube::MakeObject(resources::kSecrets, {"default", "regcred"}));
+  scene_.own_image = {"quorate@sha256:1", {"elsewhere", "regcred"}};
+  scene_.StartOperator();
+  Install({}, {{"version", QUORATE_VERSION}});
+  const Json pod = MemberPod();
+  EXPECT_EQ(kube::Text(pod, "/spec/containers/0/image"), "quorate@sha256:1");
+  EXPECT_EQ(pod["spec"]["imagePullSecrets"].dump(), R"([{"name":"regcred"}])");
+  scene_.own_image = {"quorate:dev", {}};
+  scene_.StartOperator();
+  Settle();
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+}
+
+}  // namespace
+}  // namespace quorate::op::app
