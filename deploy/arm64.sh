@@ -4,7 +4,7 @@
 # Usage: deploy/arm64.sh [TARGET...]      (default: quorate-server quoratectl quorate-operator)
 #
 # The first run unpacks Debian's arm64 libraries into build/arm64-sysroot, and installs none of them on this machine. To get
-# newer libraries, delete that directory and build/arm64. Needs root on Debian 12 for amd64.
+# newer libraries, delete that directory and build/arm64. Needs root on Debian 12 or 13 for amd64.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -24,7 +24,7 @@ create_sysroot() {
   rm -rf "$tree"
   mkdir -p "$tree"
   debian_archives | mmdebstrap --quiet --variant=extract --architectures=arm64 --skip=check/qemu \
-    --include="libc6-dev,libstdc++-12-dev,libcrypt-dev,$libraries" bookworm "$tree" - ||
+    --include="libc6-dev,libstdc++-$(g++ -dumpversion)-dev,libcrypt-dev,$libraries" "$(debian_suite)" "$tree" - ||
     die "cannot download Debian's packages for arm64; see above"
   # An absolute link would lead to a file of this machine.
   while IFS= read -r link; do

@@ -13,8 +13,9 @@
 # strace      strace, with which a test stalls the disk of a pod
 # --check  installs nothing; lists the missing packages and exits 1 if there are any
 # --libraries  installs nothing; lists the libraries of the build group, which a cross build needs for its target
+# --clang  installs nothing; prints the version of the fuzz group's clang
 #
-# Needs root on Debian 12, unless everything is installed already. A program that is installed in another way, such as
+# Needs root on Debian 12 or 13, unless everything is installed already. A program that is installed in another way, such as
 # Docker's containerd, is left alone: an entry PACKAGE=PROGRAM is also satisfied by the program.
 set -euo pipefail
 
@@ -36,11 +37,12 @@ PACKAGES_cluster=(
 )
 PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
-PACKAGES_postgresql=(postgresql-15)
+PACKAGES_postgresql=(postgresql)
 PACKAGES_strace=(strace)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
-PACKAGES_fuzz=("${PACKAGES_lint[@]}" clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16
-  clang-tidy-16=clang-tidy-16)
+CLANG=$(grep -qs '^VERSION_ID="12"' /etc/os-release && echo 16 || echo 19)
+PACKAGES_fuzz=("${PACKAGES_lint[@]}" "clang-$CLANG=clang++-$CLANG" "libclang-rt-$CLANG-dev"
+  "llvm-$CLANG=llvm-symbolizer-$CLANG" "clang-tidy-$CLANG=clang-tidy-$CLANG")
 
 die() { printf 'packages: %s\n' "$*" >&2; exit 1; }
 
@@ -78,6 +80,7 @@ main() {
     case $1 in
       --check) check=yes ;;
       --libraries) printf '%s\n' "${LIBRARIES[@]}"; return 0 ;;
+      --clang) printf '%s\n' "$CLANG"; return 0 ;;
       -h | --help) usage; return 0 ;;
       build | cluster | tests | lint | fuzz | release | postgresql | strace) groups+=("$1") ;;
       *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz release postgresql strace" ;;
@@ -89,12 +92,12 @@ main() {
     local -n list=PACKAGES_$group
     entries+=("${list[@]}")
   done
-  command -v dpkg-query >/dev/null || die "this needs Debian 12 (bookworm); on other systems, see \"On a laptop\" in README.md"
+  command -v dpkg-query >/dev/null || die "this needs Debian 12 or 13; on other systems, see \"On a laptop\" in README.md"
   local wanted=()
   mapfile -t wanted < <(missing "${entries[@]}" | sort -u)
   [ ${#wanted[@]} -gt 0 ] || { printf 'packages: all installed\n'; return 0; }
   [ -z "$check" ] || die "missing: ${wanted[*]}"
-  grep -qs '^VERSION_ID="12"' /etc/os-release || die "this needs Debian 12 (bookworm); on other systems, see \"On a laptop\" in README.md. Missing: ${wanted[*]}"
+  grep -qs '^VERSION_ID="1[23]"' /etc/os-release || die "this needs Debian 12 or 13; on other systems, see \"On a laptop\" in README.md. Missing: ${wanted[*]}"
   [ "$(id -u)" = 0 ] || die "installing needs root; run as root: apt-get install --no-install-recommends ${wanted[*]}"
   local started=$SECONDS
   install_packages "${wanted[@]}"

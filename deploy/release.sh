@@ -14,7 +14,8 @@
 #   --no-refresh         for a trial run: keeps the cached base image, and does not update this machine's libraries
 #   --output DIRECTORY   where the files go (default: dist). An earlier release in it is replaced
 #
-# Needs root on Debian 12 for amd64, Go 1.26 or newer, and Node.js. docs/operate/releases.md lists the files.
+# Needs root on Debian 12 or 13 for amd64, Go 1.26 or newer, and Node.js. It always builds with Debian 13
+# (deploy/debian13.sh). docs/operate/releases.md lists the files.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -22,6 +23,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$ROOT/deploy/lib/output.sh"
 # shellcheck source=lib/build.sh
 . "$ROOT/deploy/lib/build.sh"
+# shellcheck source=lib/debian.sh
+. "$ROOT/deploy/lib/debian.sh"
 # shellcheck source=lib/system.sh
 . "$ROOT/deploy/lib/system.sh"
 # shellcheck source=release/programs.sh
@@ -37,7 +40,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
-REGISTRY=quorate.dev PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist REFRESH=yes
+REGISTRY=quorate.invalid PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist REFRESH=yes
 ARCHITECTURES=(amd64 arm64)
 
 parse() {
@@ -86,6 +89,7 @@ main() {
   parse "$@"
   check_arguments
   check_system
+  [ "$(debian_suite)" = trixie ] || exec "$ROOT/deploy/debian13.sh" "$ROOT/deploy/release.sh" "$@"
   need_go_and_node
   "$ROOT/deploy/packages.sh" build cluster release >&2
   "$ROOT/deploy/local/parts.sh" tools release >/dev/null

@@ -1,5 +1,5 @@
 # For a tag vX.Y.Z: runs the tests, pushes the signed image and charts to this repository's owner on ghcr.io, and drafts a
-# GitHub release with the files. Both jobs run in Debian 12. They are privileged, because they build images and run a
+# GitHub release with the files. Both jobs run in Debian 13. They are privileged, because they build images and run a
 # Kubernetes.
 name: release
 
@@ -27,7 +27,7 @@ jobs:
       packages: write
       id-token: write  # for keyless signing
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.26-trixie
       options: --privileged
     env:
       GH_TOKEN: ${{ github.token }}

@@ -5,7 +5,7 @@ find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 
 function(quorate_missing library)
-  message(FATAL_ERROR "${library} is not installed. On Debian 12, 'deploy/packages.sh build' installs all that the build needs.")
+  message(FATAL_ERROR "${library} is not installed. On Debian, 'deploy/packages.sh build' installs all that the build needs.")
 endfunction()
 
 function(quorate_vendor name)  # quorate_vendor(NAME pkg-config-module...)

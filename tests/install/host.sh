@@ -24,6 +24,8 @@ printf 'ID=debian\nVERSION_ID="12"\n' >"$WORK/debian"
 printf 'PRETTY_NAME="Ubuntu 24.04"\nID=ubuntu\nID_LIKE=debian\n' >"$WORK/ubuntu"
 fake uname x86_64 && fake id 0
 check_system "$WORK/debian"
+sed s/12/13/ "$WORK/debian" >"$WORK/trixie"
+check_system "$WORK/trixie"
 refuses 'this is Ubuntu 24.04' check_system "$WORK/ubuntu"
 fake id 1000
 refuses 'not root' check_system "$WORK/debian"

@@ -4,7 +4,7 @@
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 IMAGES=${QUORATE_CACHE:-$HOME/.cache/quorate}/images
-BASE=docker.io/library/debian:bookworm-slim
+BASE=docker.io/library/debian:trixie-slim
 WORK=$(mktemp -d)
 
 fail() { printf 'dockerfile: %s\n' "$*" >&2; exit 1; }
@@ -18,7 +18,7 @@ clean_up() {
 trap clean_up EXIT
 
 "$ROOT/deploy/packages.sh" cluster >&2
-"$ROOT/deploy/image.sh" --base
+"$ROOT/deploy/debian13.sh" sh -c '"$0/packages.sh" cluster && "$0/image.sh" --base' "$ROOT/deploy"
 cd "$WORK"
 apt-get download -q docker.io 2>/dev/null
 dpkg-deb --extract docker.io_*.deb docker

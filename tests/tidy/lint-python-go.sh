@@ -7,21 +7,10 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}/linters
+# shellcheck source=pypi-tool.sh
+. tests/tidy/pypi-tool.sh
 RUFF=ruff==0.17.8 MYPY=mypy==2.5.0,types-PyYAML==6.0.12.20261223
 EXEMPT=(tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
-
-# run_tool NAME==VERSION[,EXTRA==VERSION...] ARGUMENT...
-run_tool() {
-  local folder=$CACHE/$1 packages
-  IFS=, read -ra packages <<<"$1"
-  shift
-  if [ ! -d "$folder" ]; then
-    python3 -m pip install --quiet --disable-pip-version-check --only-binary :all: --target "$folder.$$" "${packages[@]}"
-    mv -T "$folder.$$" "$folder"
-  fi
-  PYTHONPATH=$folder "$folder/bin/${packages[0]%==*}" "$@"
-}
 
 mapfile -t python < <({ git ls-files '*.py'; git grep -Il '^#!.*python'; } | sort -u | grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
 mapfile -t typed < <(printf '%s\n' "${python[@]}" | sed '/^tests\//d')

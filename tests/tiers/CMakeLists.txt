@@ -20,6 +20,10 @@ quorate_slow_test(platforms.dockerfile tests/release/dockerfile.sh)
 quorate_slow_test(platforms.oldest_kubernetes tests/release/kubernetes_version.sh --oldest mission cluster_chart)
 quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission scale repair users)
 
+quorate_slow_test(debian13.default deploy/debian13.sh tests/run.sh)
+quorate_slow_test(debian13.rollback tests/release/debian13.sh rollback)
+quorate_slow_test(debian13.storage_faults tests/release/debian13.sh faults)
+
 quorate_slow_test(sanitizers.thread tests/sanitizers/run thread --chaos 2)
 quorate_slow_test(sanitizers.address tests/sanitizers/run address --chaos 2)
 

@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# debian13.sh: tests the storage of the build for Debian 13, whose RocksDB is newer than that of earlier releases.
+#
+# Usage: tests/release/debian13.sh faults [OPTION...]   the storage fault sweep
+#        tests/release/debian13.sh rollback             members of this build and of release 0.3.0 use each other's files
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+ROOT=$PWD
+
+on_debian13() {
+  # shellcheck disable=SC2016  # the inner shell expands these
+  deploy/debian13.sh bash -euo pipefail -c 'ROOT=$PWD; . deploy/lib/output.sh; . deploy/lib/build.sh
+    deploy/packages.sh build cluster tests
+    build quorate-server quoratectl quorate-faults quorate-move-to-level
+    exec python3 -B "$@"' bash "$@"
+}
+
+case ${1:-} in
+  faults) on_debian13 tests/storage_faults/sweep.py "${@:2}" ;;
+  rollback)
+    PARTS="" LOGS=$(mktemp -d)
+    trap 'rm -rf "$LOGS"' EXIT
+    # shellcheck source=/dev/null
+    for file in deploy/lib/output.sh tests/e2e/{lib,old_release}.sh; do . "$file"; done
+    image=$(release_image 92c3de53)
+    on_debian13 tests/server/app/scripts/mixed_releases.py "$image"
+    ;;
+  *) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 2 ;;
+esac
