@@ -29,7 +29,8 @@ const Method kMethods[] = {{"HS256", ""},       {"HS384", ""},      {"HS512", ""
                            {"EdDSA", "ED25519"}};
 
 // The same keys for all tests, because making one for RSA takes a while.
-const TestKeys& KeysFor(const std::string& kind) {
+const TestKeys& KeysFor(std::string_view name) {
+  const std::string kind(name);
   static std::map<std::string, TestKeys> keys;
   const auto found = keys.find(kind);
   if (found != keys.end()) return found->second;

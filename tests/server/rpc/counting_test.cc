@@ -8,8 +8,8 @@ namespace {
 
 using ::quorate::test::WaitFor;
 
-const MethodCounters& CountersOf(const RpcHarness& harness, const std::string& method) {
-  return *harness.server->router().FindMethod("/test.Echo/" + method)->second.counters;
+const MethodCounters& CountersOf(const RpcHarness& harness, const char* method) {
+  return *harness.server->router().FindMethod(std::string("/test.Echo/") + method)->second.counters;
 }
 
 TEST(CountingTest, EveryCallIsCountedOnceByTheCodeOfItsAnswer) {
