@@ -121,3 +121,10 @@ func TestAmongSeveralStoresAClusterUsesItsOwn(t *testing.T) {
 	api.set("etcdbackupschedules/weekly", "spec: {clusterRef: {name: c}, storeRef: {name: other}}")
 	api.run("backup c --wait=false", 1, "several EtcdBackupStores")
 }
+
+func TestTheOperatorsLogLosesTheLinesOfOtherNamespaces(t *testing.T) {
+	own := `{"msg":"starting"}` + "\n" + `{"cluster":"db/c"}` + "\n"
+	if got := withoutOtherNamespaces([]byte(own+`{"object":"db2/c"}`), "db"); string(got) != own {
+		t.Errorf("got %s", got)
+	}
+}

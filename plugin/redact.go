@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -29,6 +30,7 @@ var (
 	logField = regexp.MustCompile(`("(?:request|request content|key|range[-_]end|token|variable-value)": ?")(?:[^"\\\n]|\\.)*`)
 	// A key can contain any delimiter, so the rest of the line goes too.
 	keyInSentence = regexp.MustCompile(`(largest prefixes are |quota exceeded for prefix |range_begin:|\{key:|\bkey:\\*").*`)
+	logSubject    = regexp.MustCompile(`"(?:cluster|object|backup|restore|task)": ?"([a-z0-9-]+)/`)
 	urlUser       = regexp.MustCompile(`(://)[^/\s"]+@`)
 	urlQuery      = regexp.MustCompile(`(https?://[^\s"?]+\?)[^\s"\\]+`)
 )
@@ -39,6 +41,17 @@ func redactText(text string) string {
 		text = pattern.ReplaceAllString(text, "${1}"+redacted)
 	}
 	return urlUser.ReplaceAllString(text, "${1}"+redacted+"@")
+}
+
+// withoutOtherNamespaces drops the lines of the operator's log that are about another namespace's object.
+func withoutOtherNamespaces(log []byte, namespace string) []byte {
+	var kept []byte
+	for line := range bytes.Lines(log) {
+		if subject := logSubject.FindSubmatch(line); subject == nil || string(subject[1]) == namespace {
+			kept = append(kept, line...)
+		}
+	}
+	return kept
 }
 
 // redactValue redacts decoded JSON, in place where it can. field is the name under which the value stands.

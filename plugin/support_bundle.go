@@ -182,6 +182,9 @@ func (b *bundle) addLog(ctx context.Context, name string, pod *corev1.Pod, previ
 				b.incomplete = b.incomplete || apierrors.IsForbidden(err) && pod.Namespace == b.client.namespace
 			}
 		}
+		if container.Name == "operator" {
+			log = withoutOtherNamespaces(log, b.client.namespace)
+		}
 		text = fmt.Appendf(text, "--- container %s\n%s", container.Name, redactText(string(log)))
 	}
 	b.add(name, text, nil)
