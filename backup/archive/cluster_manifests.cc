@@ -5,9 +5,11 @@
 #include <set>
 
 #include "backup/contract/failure.h"
+#include "backup/contract/final_manifests.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/timeline.h"
 #include "backup/snapshot/write_once.h"
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 
@@ -46,22 +48,38 @@ Result<std::string> ReadVersion(objectstore::ObjectStore& store, const std::stri
   return json;
 }
 
+std::string KeepSchedules(const std::string& json, const std::string& previous) {
+  nlohmann::json list = ParseJson(json);
+  if (!list.contains(backup_contract::kFinalManifestsField) || !list["items"].is_array())
+    return json;
+  const auto is_schedule = [](const nlohmann::json& item) {
+    return StringField(item, "kind") == "EtcdBackupSchedule";
+  };
+  if (std::ranges::any_of(list["items"], is_schedule)) return json;
+  for (const nlohmann::json& item : ParseJson(previous).value("items", nlohmann::json())) {
+    if (is_schedule(item)) list["items"].push_back(item);
+  }
+  return DumpJson(list);
+}
+
 }  // namespace
 
 Status StoreManifests(objectstore::ObjectStore& store, const std::string& folder,
                       const std::string& json, const std::optional<codec::SealKey>& key,
                       snapshot::ArchiveTime now) {
   if (json.empty()) return {};
+  std::string content = json;
   // The credentials may allow nothing but writing.
   if (const auto versions = ListVersions(store, folder); versions.ok() && !versions->empty()) {
     FindKey find_key;
     if (key) find_key = [own = *key](const std::string&, std::string_view) { return own; };
     const auto stored = ReadVersion(store, folder, *versions->rbegin(), find_key, key.has_value());
-    if (stored.ok() && *stored == json) return {};
+    if (stored.ok()) content = KeepSchedules(json, *stored);
+    if (stored.ok() && *stored == content) return {};
     now = std::max(now, *versions->rbegin() + std::chrono::milliseconds(1));
   }
   return snapshot::PutOnce(store, KeyOfManifests(folder, now),
-                           SealSegment(json, KeyOfManifests("", now), key));
+                           SealSegment(content, KeyOfManifests("", now), key));
 }
 
 Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store,

@@ -6,6 +6,7 @@
 #include "foundation/base/log.h"
 #include "operator/api/names.h"
 #include "operator/controllers/auth/deleted_accounts.h"
+#include "operator/controllers/final_backup.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/encryption.h"
@@ -95,6 +96,11 @@ Result<Hindrance> RemoveAccount(kube::Client& live, const MemberAccess& members,
   const auto object = TRY(kube::FindObject(live, resources::kEtcdClusters, cluster));
   const auto found = TRY(members.FindCluster(cluster.ns, cluster.name));
   if (!found || !object || kube::IsDeleting(*object)) {
+    for (const char* field : kFinalBackupStoreFields) {
+      // That backup stores the account's manifest.
+      if (object && !kube::Text(*object, field).empty())
+        return Hindrance("its cluster serves until the final backup is complete");
+    }
     TRY(NoteForNextCluster(live, cluster, kind, name));
     return Hindrance();
   }

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "operator/api/etcd_backup_store.h"
+#include "operator/controllers/final_backup.h"
 #include "operator/controllers/read_object.h"
 #include "operator/kube/finalizer.h"
 
@@ -17,8 +18,7 @@ Result<bool> SyncStoreFinalizer(kube::Client& live, kube::Reader& cached,
       TRY(ReadObject<api::EtcdBackupStore>(cached, events, resources::kEtcdBackupStores, ref));
   if (!store) return false;
   std::optional<std::string> cluster;
-  for (const char* field : {"/spec/deletion/backupStoreRef/name",
-                            "/status/fleet/defaults/deletion/backupStoreRef/name"}) {
+  for (const char* field : kFinalBackupStoreFields) {
     const auto found = TRY(cached.ListByField(resources::kEtcdClusters, ref.ns, field, ref.name));
     if (!found.empty()) cluster = kube::Name(*found.front());
   }

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/contract/final_manifests.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/strings.h"
 #include "operator/api/cluster_defaults.h"
@@ -109,10 +110,13 @@ Result<StoredManifests> MakeStoredManifests(kube::Reader& cached, const api::Etc
   for (const kube::Resource& resource : {resources::kEtcdRoles, resources::kEtcdUsers}) {
     for (const auto& object :
          TRY(cached.ListByField(resource, ns, kClusterRefField, cluster.meta.name))) {
-      if (!kube::IsDeleting(*object)) items.push_back(ManifestOf(resource, *object));
+      const auto deleted = api::ParseTime(kube::Text(*object, "/metadata/deletionTimestamp"));
+      const bool goes_with_cluster = cluster.meta.deleted && deleted >= cluster.meta.deleted;
+      if (!deleted || goes_with_cluster) items.push_back(ManifestOf(resource, *object));
     }
   }
   Json list{{"apiVersion", "v1"}, {"kind", "List"}, {"items", Json::array()}};
+  if (cluster.meta.deleted) list[backup_contract::kFinalManifestsField] = true;
   std::size_t bytes = 0;
   for (Json& item : items) {
     bytes += DumpJson(item).size() + 1;

@@ -347,6 +347,17 @@ TEST_F(ResolverTest, ManifestsAreStoredOncePerVersionAndKey) {
   EXPECT_EQ(read({}).error().reason, "NotEncrypted");
 }
 
+TEST_F(ResolverTest, OnlyTheManifestsOfADeletedClusterKeepEarlierSchedules) {
+  const auto store = [&](const std::string& list) {
+    EXPECT_TRUE(archive::StoreManifests(world_.store, "ns/db/x", list, {}, world_.Now()).ok());
+    return archive::ReadNewestManifests(world_.store, "ns/db/x", {}, false)->json.value_or("");
+  };
+  store(R"({"items":[7,{"kind":"EtcdUser"},{"kind":"EtcdBackupSchedule"}]})");
+  EXPECT_EQ(store(R"({"final":true,"items":[]})"),
+            R"({"final":true,"items":[{"kind":"EtcdBackupSchedule"}]})");
+  EXPECT_EQ(store(R"({"items":[]})"), R"({"items":[]})");
+}
+
 TEST_F(ResolverTest, DeletedAccountsComeFromTheNewestReadableManifestsSinceTheBackup) {
   const auto store = [&](const std::string& folder, const std::string& user) {
     const std::string list = R"({"items":[7,{"metadata":{"annotations":{"quorate.dev/accounts":)"
