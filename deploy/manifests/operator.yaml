@@ -371,7 +371,7 @@ spec:
   - expression: has(request.options.preconditions)
     messageExpression: >-
       'etcdcluster ' + oldObject.metadata.labels['quorate.dev/cluster'] +
-      ' is protected, so nothing was deleted; upgrade the release with spec.deletionProtection=false first'
+      ' is protected, so nothing was deleted; set spec.deletionProtection to false first, with helm upgrade or kubectl'
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -15,7 +15,7 @@ imagePullSecrets: []
 
 server:
   # The default image repository for members. If it is empty, image.repository is used. A change applies to new pods:
-  # running members keep their image until their cluster's spec changes.
+  # running members keep their image until their pod is re-created.
   repository: ""
 
 # With "fixed", the operator, the members and the backup pods run as user and group 65532. With "assigned", the pods

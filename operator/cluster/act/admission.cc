@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "foundation/base/quantity.h"
+#include "operator/api/cluster_defaults.h"
 #include "operator/cluster/act/member_pod.h"
+#include "operator/cluster/plan/member_spec.h"
 #include "operator/kube/resource.h"
 
 namespace quorate::op::act {
@@ -113,6 +115,23 @@ Status CheckResourceQuotas(kube::Reader& reader, const Json& present, const Json
   return {};
 }
 
+// The member would start and be ready, but reject every write.
+Status CheckLowerQuota(const Context& context, const plan::CreatePod& successor) {
+  constexpr std::int64_t kBytesMin = 1 << 20;
+  const std::int64_t quota =
+      api::QuotaBytesOf(plan::DesiredForPod(context.desired, context.observed, successor).spec());
+  for (const plan::Slot& slot : context.observed.slots) {
+    if (slot.object.meta.name != successor.slot || !slot.server) continue;
+    const std::int64_t needed = std::max(slot.server->store_bytes, kBytesMin);
+    if (quota <= 0 || quota >= needed || quota >= slot.server->quota_bytes) continue;
+    return Error{Code::kInvalidArgument, "the new quota is " + std::to_string(quota) +
+                                             " bytes, but the database needs " +
+                                             std::to_string(needed) +
+                                             "; raise config.quotaBackend, with a unit such as Gi"};
+  }
+  return {};
+}
+
 }  // namespace
 
 Status CheckMemoryLimit(const Json& pod) {
@@ -145,6 +164,7 @@ Status DryRunNextPod(const Context& context, const plan::CreatePod& successor,
                      const std::string& present_uid) {
   const Json pod = MakeMemberPod(context, successor, std::nullopt);
   TRY(CheckMemoryLimit(pod));
+  if (successor.source == plan::PodSource::kCurrent) TRY(CheckLowerQuota(context, successor));
   const auto asked = context.kube.Create(resources::kPods, pod, {.dry_run = true});
   if (asked.ok() || kube::IsAlreadyExists(asked.error())) return {};
   const auto present = context.kube.Get(resources::kPods, context.Ref(successor.slot));

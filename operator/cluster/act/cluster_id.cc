@@ -17,6 +17,7 @@
 #include "operator/model/history.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
+#include "operator/model/volume_record.h"
 
 namespace quorate::op::act {
 namespace {
@@ -100,6 +101,16 @@ Status RecordFailure(const Context& context, const api::EtcdCluster& cluster,
   return WriteRecord(context, cluster, model::WriteHistory(history));
 }
 
+Result<model::VolumeRecord> ReadAdoptedRecord(const Context& context, const std::string& id) {
+  for (const plan::VolumeFacts& volume : context.observed.stray_volumes) {
+    if (volume.retained || !volume.last_member || volume.cluster_id != id) continue;
+    const kube::Json claim =
+        TRY(context.kube.Get(kube::resources::kPersistentVolumeClaims, context.Ref(volume.name)));
+    return model::ReadVolumeRecord(kube::TextMap(claim, "/metadata/annotations"));
+  }
+  return model::VolumeRecord();
+}
+
 }  // namespace
 
 // A cluster that returned to an earlier state is compared first. Until its id is on record, no
@@ -127,9 +138,12 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
       return RecordFailure(context, cluster, "RestoredDiffers", difference);
     }
   }
+  const model::VolumeRecord adopted = TRY(ReadAdoptedRecord(context, id));
   model::AnnotationChanges changes = {
       {key, id},
-      {std::string(api::kAnnotationDefaults), model::DefaultsRecord(cluster, step.newborn)}};
+      {std::string(api::kAnnotationDefaults),
+       model::DefaultsRecord(cluster, step.newborn || adopted.compacts)}};
+  if (!adopted.version.empty()) changes[model::kAnnotationReachedVersion] = adopted.version;
   const auto& bootstrap = context.desired.spec().bootstrap;
   if (step.newborn && bootstrap && bootstrap->restore) {
     changes.merge(RecordRestoredBackup(context, history));

@@ -7,6 +7,7 @@
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
 #include "operator/model/restore_record.h"
+#include "operator/model/volume_record.h"
 
 namespace quorate::op::act {
 namespace {
@@ -95,6 +96,9 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
   Json marks = {{std::string(api::kAnnotationRetained), api::FormatTime(now)}};
   marks[std::string(api::kAnnotationLastMember)] =
       IsOfLastMember(context, step) ? Json("true") : Json();
+  // A cluster that is deleted before it has resumed knows less than the PVC.
+  if (IsOfLastMember(context, step) && !model::RecordedDefaults(context.desired.cluster).empty())
+    marks.update(Json(model::VolumeRecordOf(context.desired.cluster)));
   if (!step.kept_for.empty()) {
     marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
     marks[std::string(api::kAnnotationKeptForName)] = context.desired.history.last_restore.name;

@@ -6,9 +6,12 @@
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/update.h"
+#include "operator/model/volume_record.h"
 
 namespace quorate::op::status {
 namespace {
+
+constexpr std::size_t kVersionBytesMax = 64;  // as in the CRD
 
 // A PVC that somebody has expanded by hand counts only up to the spec's size, or the others would
 // grow too. An adopted PVC counts in full, because its spec is unknown.
@@ -51,6 +54,11 @@ api::ReachedStatus NextReached(const plan::View& view) {
   api::ReachedStatus reached = view.desired().cluster.status.reached;
   reached.storage_size = ReachedSize(view);
   if (!view.formed()) return reached;
+  if (reached.version.empty()) {
+    reached.version = model::ReadVolumeRecord(view.desired().cluster.meta.annotations)
+                          .version.substr(0, kVersionBytesMax);
+    if (!reached.version.empty()) reached.image_repository = spec.image.repository;
+  }
   if (spec.server == api::ServerKind::kEtcd) {
     RecordVersion({}, reached);  // etcd has a downgrade of its own
   } else if (RunsWantedVersion(view) && !api::IsBehind(spec.version, reached)) {

@@ -144,9 +144,15 @@ TEST_F(HelmReleaseTest, ASuppliedPasswordIsCopiedOnlyToTheRequestedKey) {
   EXPECT_EQ(Password("app", "ETCD_PASSWORD"), "secret");
 }
 
-TEST_F(HelmReleaseTest, TheStoreStaysForTheFinalBackup) {
-  Install({}, {{"deletion", {{"backupStoreRef", {{"name", "s"}}}}}});
+TEST_F(HelmReleaseTest, TheStoreAndTheUsersStayForTheFinalBackup) {
+  Install({"app"}, {{"deletion", {{"backupStoreRef", {{"name", "s"}}}}}});
+  std::string jobs;
+  scene_.nodes.run_job = [&, run = scene_.nodes.run_job](const Json& pod) {
+    jobs += pod.dump();
+    return run(pod);
+  };
   Uninstall();
+  EXPECT_THAT(jobs, testing::AllOf(HasSubstr("EtcdUser"), HasSubstr("EtcdRole")));
   EXPECT_EQ(kube::Text(scene_.Get(resources::kEtcdBackups, "a-last"), "/status/phase"),
             "Completed");
 }
@@ -181,7 +187,7 @@ TEST_F(HelmReleaseTest, AVolumeThatWasExpandedByHandRestartsNoMember) {
   EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
 }
 
-TEST_F(HelmReleaseTest, ARollbackKeepsTheMinorVersionAndRevertsTheRest) {
+TEST_F(HelmReleaseTest, ARollbackAndAReinstallKeepTheMinorVersionAndTheCompaction) {
   scene_.amend_answer = [](MemberReport& report) {
     if (!report.version.empty()) report.version = report.server.version = "0.2.0";
   };
@@ -190,6 +196,43 @@ TEST_F(HelmReleaseTest, ARollbackKeepsTheMinorVersionAndRevertsTheRest) {
   EXPECT_EQ(kube::Text(MemberPod(), "/spec/containers/0/image"), "quorate:0.2.0");
   EXPECT_THAT(MemberPod().dump(), HasSubstr("--max-txn-ops=500"));
   EXPECT_THAT(Conditions(), HasSubstr("spec.version: stays 0.2.0"));
+  Uninstall();
+  scene_.after_each_second = [&] {
+    for (const Json& pod : scene_.api.All(resources::kPods, "default")) {
+      EXPECT_THAT(pod.dump(), testing::AllOf(HasSubstr("quorate:0.2.0"),
+                                             HasSubstr("--auto-compaction-retention=24h")));
+    }
+  };
+  Install({});
+}
+
+TEST_F(HelmReleaseTest, TheVolumesOfAnEarlierInstallationsRestoreDoNotBlockTheNext) {
+  for (const std::string name : {"first", "second"}) {
+    Install({}, {{"auth", nullptr}});
+    scene_.Put(resources::kEtcdBackups, name,
+               {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}});
+    scene_.Pass(20);
+    scene_.Put(resources::kEtcdRestores, name,
+               {{"clusterRef", {{"name", "a"}}}, {"source", {{"backupRef", {{"name", name}}}}}});
+    scene_.Pass(30);
+    scene_.api.Mutate(resources::kEtcdRestores, {"default", name}, [](Json& restore) {
+      restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+    });
+    Settle();
+    ASSERT_EQ(kube::Text(scene_.Get(resources::kEtcdRestores, name), "/status/phase"), "Completed")
+        << scene_.Diagnostics();
+    Uninstall();
+  }
+  EXPECT_EQ(scene_.Names(resources::kPersistentVolumeClaims).size(), 3U);
+}
+
+TEST_F(HelmReleaseTest, AQuotaThatWouldRejectEveryWriteStopsNoMember) {
+  Install({});
+  const Json pod = MemberPod();
+  scene_.ChangeSpec([](Json& spec) { spec["config"]["quotaBackend"] = 2; });
+  scene_.Pass(60);
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+  EXPECT_THAT(Conditions(), HasSubstr("the new quota is 2 bytes"));
 }
 
 TEST_F(HelmReleaseTest, InheritedLabelsReachEveryObjectWithoutARestart) {

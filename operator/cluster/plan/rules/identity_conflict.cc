@@ -25,6 +25,9 @@ std::string ConflictOfCluster(const View& view) {
                ToHex(view.cluster_id().value);
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
+    // An approved restore says which data to use. The record lacks what was retained before the
+    // EtcdCluster was re-created.
+    if (volume.retained && last_restore.source) continue;
     if (!view.formed() && !volume.cluster_id.empty() && !IsPast(last_restore, volume.cluster_id)) {
       conflict = "PVC " + volume.name + " holds data of cluster " + volume.cluster_id +
                  ", but there is no record that this cluster was bootstrapped";
