@@ -27,7 +27,8 @@ class ArchiveOrphansTest : public StoredBackups {
   }
   std::size_t Segments() {
     std::size_t count = 0;
-    for (const archive::ArchiveLine& line : archive::ListArchive(store_, "db").value()) {
+    const auto lines = archive::ListArchive(store_, "db").value();
+    for (const archive::ArchiveLine& line : lines) {
       count += line.segments.size() + (line.heartbeat ? 1 : 0);
     }
     return count;
