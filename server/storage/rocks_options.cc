@@ -118,6 +118,7 @@ rocksdb::DBOptions MakeDatabaseOptions(const Options& options) {
   // Closing is not a commit: only Flush() decides what is durable.
   database.avoid_flush_during_shutdown = true;
   database.paranoid_checks = true;
+  database.write_dbid_to_manifest = false;  // a member that receives the files gets its own ID
   database.max_background_jobs = options.background_jobs_max;
   database.allow_concurrent_memtable_write = false;  // one writer
   database.enable_write_thread_adaptive_yield = false;
