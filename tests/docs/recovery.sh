@@ -57,7 +57,9 @@ members() { [ "$(quoratectl member list | grep -c "started.*false$")" = "$1" ]; 
 break_disaster_recovery() { start 2; start 3; }
 verify_disaster_recovery() { key put greeting hello; members 3; }
 
-break_member_failure() { three; end 3; rm -r "$DATA/m3"; }
+# If m3 was the leader, a change that is sent before the election is lost.
+lose_m3() { end 3; PATIENCE=1s await key put elected yes; }
+break_member_failure() { three; lose_m3; rm -r "$DATA/m3"; }
 verify_member_failure() { greets; members 3; }
 
 break_quorum_loss() { three; end 2; end 3; end 1; }
@@ -101,7 +103,7 @@ verify_unfit_member() { signal_others CONT; await curl --fail "http://$NET.3:$CL
 
 break_data_corruption() {
   three
-  end 3
+  lose_m3
   dd if=/dev/zero of="$(ls "$DATA"/m3/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc 2>/dev/null
   start 3
   # The log comes first: until the member has started, its pid file names the process that was killed.
