@@ -40,7 +40,11 @@ PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap s
 PACKAGES_postgresql=(postgresql)
 PACKAGES_strace=(strace)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
-CLANG=$(grep -qs '^VERSION_ID="12"' /etc/os-release && echo 16 || echo 19)
+CLANG=16
+if grep -qs '^VERSION_ID="13"' /etc/os-release; then
+  CLANG=19
+  PACKAGES_cluster+=(netavark)  # this buildah does not start without it
+fi
 PACKAGES_fuzz=("${PACKAGES_lint[@]}" "clang-$CLANG=clang++-$CLANG" "libclang-rt-$CLANG-dev"
   "llvm-$CLANG=llvm-symbolizer-$CLANG" "clang-tidy-$CLANG=clang-tidy-$CLANG")
 

@@ -55,7 +55,7 @@ paths() {
     while read -r word; do
       [[ $word =~ ^[A-Za-z0-9_.][A-Za-z0-9_./-]*$ ]] || continue
       case $word in
-        build/* | member/* | quorate.dev/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
+        build/* | member/* | quorate.dev/* | quorate.invalid/* | app.kubernetes.io/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
         pods/* | ghcr.io/* | cert-manager.io/*) continue ;;              # names of APIs and registries
         NAMESPACE/* | db/* | old/*) continue ;;                          # locations in a backup store
         FORMAT.md | .cc) continue ;;                                     # any of them
@@ -125,6 +125,7 @@ options() {
   for option in $(grep -ohE -- '(^|[ `(])--[a-z][a-z0-9-]+' "${PAGES[@]}" | tr -d ' `(' | cut -c3- | sort -u); do
     case $option in
       experimental- | help | gtest | preset | build | target | install | prefix | config) continue ;;  # everybody's, gtest's, cmake's
+      atomic | no-hooks | rollback-on-failure) continue ;;  # helm's
       create-namespace | set | reuse-values | take-ownership | force-conflicts | server-side | format | now) continue ;;  # helm's, kubectl's, aws', systemctl's
       wait | for | overwrite | previous | sort-by | type) continue ;;                                 # helm's, kubectl's
       delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's

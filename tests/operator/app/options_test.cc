@@ -1,5 +1,6 @@
 #include "operator/config/options.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 namespace quorate::op::config {
@@ -71,7 +72,10 @@ TEST(OperatorOptionsTest, AnInvalidVariableIsNamed) {
 }
 
 TEST(OperatorOptionsTest, MistakesSayWhatTheFlagTakes) {
-  EXPECT_EQ(MessageOf({"--workers=0"}), "--workers: Value 0 not in range 1 to 64; see --help");
+  // The versions of CLI11 write a range differently.
+  EXPECT_THAT(
+      MessageOf({"--workers=0"}),
+      testing::MatchesRegex("--workers: Value 0 not in range (1 to 64|.1 - 64.); see --help"));
   EXPECT_EQ(MessageOf({"--log-level=loud"}),
             "--log-level: loud not in {debug,info,warn,error}; see --help");
   EXPECT_EQ(MessageOf({"--kubeconfig"}), "--kubeconfig: 1 required FILE missing; see --help");
