@@ -39,6 +39,8 @@ FRESH=""
 NATIVE=$(dpkg --print-architecture 2>/dev/null || echo amd64)
 ARCH=$NATIVE
 STRIP="strip"
+# By default buildah raises these limits, which fails in a container.
+LIMITS=(--ulimit "nproc=$(ulimit -Hu | sed s/unlimited/-1/)" --ulimit "nofile=$(ulimit -Hn)")
 
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 
@@ -77,7 +79,7 @@ make_base() {
 # Neither a published base image nor one from debootstrap has the latest security updates.
 update_base() {
   local container
-  container=$(buildah_here from --pull-never --arch "$ARCH" "$BASE")
+  container=$(buildah_here from "${LIMITS[@]}" --pull-never --arch "$ARCH" "$BASE")
   logged "updating the base image" buildah_here run "$container" sh -ec 'apt-get update -q --error-on=any
     DEBIAN_FRONTEND=noninteractive apt-get dist-upgrade -q -y
     rm -rf /var/lib/apt/lists/* /var/cache/apt/*'
@@ -107,7 +109,7 @@ build() {
   stage
   make_base
   logged "building the image" buildah_here bud --arch "$ARCH" --pull-never --layers --target prebuilt --build-arg BIN=bin \
-    --build-arg "BASE=$BASE" -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
+    "${LIMITS[@]}" --build-arg "BASE=$BASE" -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
   rm -f "$OUTPUT" "$OUTPUT.key"
   logged "writing the image archive" buildah_here push "$TAG" "docker-archive:$OUTPUT:$TAG"
   buildah_here rmi --prune --force >/dev/null 2>&1 || true  # last time's image; layers of this one stay
