@@ -44,7 +44,7 @@ enter_system() {
   export QUORATE_CACHE=/var/cache/quorate
   mkdir -p "$QUORATE_CACHE" "${TREE%/*}"/{parts,images}
   ln -sf "${TREE%/*}"/{parts,images,.lock} "$QUORATE_CACHE/"
-  command -v npm >/dev/null || { apt-get update -qq && apt-get install -qq -y --no-install-recommends npm; } >&2
+  command -v npm >/dev/null || { apt-get update -qq && apt-get install -qq -y --no-install-recommends npm; } >/dev/null
 }
 
 case ${1:-} in

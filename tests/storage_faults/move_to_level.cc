@@ -2,6 +2,7 @@
 // small files of that level. A member needs gigabytes of data to get that shape by itself.
 #include <rocksdb/db.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 
 #include <cstdlib>
 #include <iostream>
@@ -51,6 +52,7 @@ int main(int argc, char** argv) {
   for (const std::string& name : names) {
     rocksdb::BlockBasedTableOptions table;
     table.block_size = FileBytes(name) * 3 / 4;
+    table.format_version = 5;
     rocksdb::ColumnFamilyOptions options;
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     options.disable_auto_compactions = true;
@@ -60,6 +62,7 @@ int main(int argc, char** argv) {
   rocksdb::DB* opened = nullptr;
   Require(rocksdb::DB::Open({}, argv[1], families, &handles, &opened));
   const std::unique_ptr<rocksdb::DB> db(opened);
+  std::cout << "version " << ROCKSDB_MAJOR << " " << ROCKSDB_MINOR << "\n";
   for (auto* family : handles) MoveFamily(*db, family, std::stoi(argv[2]));
   for (auto* family : handles) Require(db->DestroyColumnFamilyHandle(family));
 }
