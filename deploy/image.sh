@@ -39,8 +39,9 @@ FRESH=""
 NATIVE=$(dpkg --print-architecture 2>/dev/null || echo amd64)
 ARCH=$NATIVE
 STRIP="strip"
-# By default buildah raises these limits, which fails in a container.
-LIMITS=(--ulimit "nproc=$(ulimit -Hu | sed s/unlimited/-1/)" --ulimit "nofile=$(ulimit -Hn)")
+# Debian 13's buildah raises these limits by default, which fails in a container.
+LIMITS=()
+[ "$SUITE" = bookworm ] || LIMITS=(--ulimit "nproc=$(ulimit -Hu | sed s/unlimited/-1/)" --ulimit "nofile=$(ulimit -Hn)")
 
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 

@@ -31,13 +31,13 @@ deploy() {
 replicas: 1
 storage: {size: ${VALUES[size]}Gi}
 auth: {enabled: true}
-users: {app: {readWrite: [/app/]}, guest: ${guest[VALUES[guest]]}}
+users: {app: {readWrite: [/app/]}, guest: ${guest[${VALUES[guest]}]}}
 backup: {store: {s3: {bucket: $BUCKET, endpoint: "http://$S3_HOST:9000", credentialsSecretRef: s3-credentials}}, schedule: ""}
 commonLabels: {team: ${VALUES[team]}}
 spec:
-  deletionProtection: ${truth[VALUES[protected]]}
+  deletionProtection: ${truth[${VALUES[protected]}]}
   deletion: {backupStoreRef: c}
-  config: {maxTxnOps: $((200 + VALUES[txn]))}
+  config: {maxTxnOps: 20${VALUES[txn]}}
 YAML
   must upgrade --install c "$CHART" -f "$LOGS/values.yaml" --history-max 0 "$@"
   REVISIONS+=("${VALUES[*]@K}")
