@@ -10,6 +10,7 @@
 #include "operator/api/names.h"
 #include "operator/backup_plan/run.h"
 #include "operator/cluster/act/store_access.h"
+#include "operator/kube/finalizer.h"
 #include "operator/kube/find_object.h"
 
 namespace quorate::op::controllers::backup {
@@ -252,17 +253,8 @@ void BackupRemoval::RecordLeftBehind(const api::EtcdBackup& backup, const Outcom
 }
 
 Status BackupRemoval::RemoveFinalizer(const api::EtcdBackup& backup) {
-  Json patch;
-  patch["metadata"]["resourceVersion"] = backup.meta.resource_version;
-  patch["metadata"]["finalizers"] = Json::array();
-  for (const std::string& finalizer : backup.meta.finalizers) {
-    if (finalizer != api::kBackupFinalizer) patch["metadata"]["finalizers"].push_back(finalizer);
-  }
-  const auto done =
-      live_.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},
-                  kube::PatchType::kMerge, patch, {});
-  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
-  return {};
+  return kube::SetFinalizer(live_, resources::kEtcdBackups, backup.meta, api::kBackupFinalizer,
+                            /*wanted=*/false);
 }
 
 }  // namespace quorate::op::controllers::backup

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/api/cluster_defaults.h"
@@ -43,6 +45,7 @@ constexpr std::chrono::minutes kCheckAgain{5};  // after a failure
 constexpr std::chrono::hours kCheckUnused{24};  // if no run tells whether it works
 constexpr std::chrono::minutes kPatience{10};   // until a check's pod has started
 constexpr std::chrono::milliseconds kFollow = std::chrono::seconds(5);  // while a check runs
+constexpr const char* kAnnotationPodSettings = "quorate.dev/pod-settings";
 
 void SetCondition(api::EtcdBackupStore& store, const char* type, const Finding& finding,
                   api::Time now) {
@@ -133,6 +136,20 @@ Status FollowLostKeys(kube::Reader& live, api::EtcdBackupStore& store,
   return {};
 }
 
+// Helm and kubectl create a store just before its cluster. Without that cluster's registry,
+// placement and labels, a pod may be rejected or never start.
+Result<bool> AwaitsCluster(kube::Reader& cached, const api::EtcdBackupStore& store, api::Time now) {
+  constexpr std::chrono::seconds kClusterGrace{10};
+  // The API server's clock may be ahead.
+  if (!store.meta.created || std::chrono::abs(now - *store.meta.created) >= kClusterGrace)
+    return false;
+  return TRY(cached.List(resources::kEtcdClusters, store.meta.namespace_name, "")).empty();
+}
+
+std::string PodSettingsDigest(const JobSpec& spec) {
+  return ToHex(Sha256::Of(spec.image + DumpJson(spec.placement))).substr(0, 16);
+}
+
 // Scripts wait for Ready.
 void SetReady(api::EtcdBackupStore& store, api::Time now) {
   Finding ready{ConditionStatus::kTrue, "", ""};
@@ -165,7 +182,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
       TRY(ReadObject<api::EtcdBackupStore>(cached_, events_, resources::kEtcdBackupStores, ref));
   if (!read) return Requeue{};
   api::EtcdBackupStore& store = *read;
-  const bool is_held = TRY(SyncStoreFinalizer(live_, cached_, events_, ref));
+  const bool is_held = TRY(SyncStoreFinalizer(live_, cached_, events_, store));
   if (store.meta.deleted && !is_held) return Requeue{};
   // Every change of a backup in the store comes here, and the pass looks at all of them. A listing
   // is not delayed, because a user waits for it.
@@ -253,13 +270,18 @@ Result<bool> StoreController::Check(api::EtcdBackupStore& store, bool doubted) {
     const bool unused =
         last && Now() >= std::max(*last, store.status.last_used.value_or(*last)) + kCheckUnused;
     if (IsChecked(store) && !again && !unused) return false;
-    const JobSpec spec = TRY(MakeSpec(store, CheckPodName(store)));
-    job = TRY(runner_.StartPod(spec.owner, MakeCheckPod(store, spec)));
+    if (TRY(AwaitsCluster(cached_, store, Now()))) return true;
   }
+  JobSpec spec = TRY(MakeSpec(store, CheckPodName(store)));
+  const std::string settings = PodSettingsDigest(spec);
+  spec.annotations[kAnnotationPodSettings] = settings;
+  if (!job.exists()) job = TRY(runner_.StartPod(spec.owner, MakeCheckPod(store, spec)));
   const auto* blocked = job.As<JobBlocked>();
   if (blocked != nullptr && blocked->cause == JobBlocked::Cause::kTerminating) return true;
-  const bool outdated = job.exists() && !IsCheckOf(job.pod, store);
   const auto* running = job.As<JobRunning>();
+  const bool outdated =
+      (job.exists() && !IsCheckOf(job.pod, store)) ||
+      (running != nullptr && kube::Annotation(job.pod, kAnnotationPodSettings) != settings);
   if (!outdated && running != nullptr && Now() <= running->created.value_or(Now()) + kPatience)
     return true;
   if (!outdated) SetFindings(store, ReadFindings(job.state), Now());

@@ -5,6 +5,7 @@
 // Thread: any.
 #pragma once
 
+#include "operator/api/etcd_backup_store.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/events.h"
 
@@ -12,8 +13,8 @@ namespace quorate::op::controllers::backup {
 
 inline constexpr const char* kStoreFinalizer = "quorate.dev/final-backup";
 
-// Returns whether the store exists and is needed.
+// Returns whether the store is needed.
 Result<bool> SyncStoreFinalizer(kube::Client& live, kube::Reader& cached,
-                                runtime::EventRecorder& events, const kube::ObjectRef& ref);
+                                runtime::EventRecorder& events, const api::EtcdBackupStore& store);
 
 }  // namespace quorate::op::controllers::backup

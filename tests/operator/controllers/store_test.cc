@@ -63,6 +63,26 @@ TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
   EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"s-check"});
 }
 
+TEST_F(StoreCheckTest, ANewStoreWaitsBrieflyForItsClusterAndFollowsALateOne) {
+  const auto image = [&] {
+    return kube::Text(api_.Peek(resources::kPods, {"default", "s-check"}),
+                      "/spec/containers/0/image");
+  };
+  Json cluster = api_.All(resources::kEtcdClusters, "default").at(0);
+  api_.Remove(resources::kEtcdClusters, kube::RefOf(cluster));
+  Look();
+  EXPECT_EQ(image(), "");
+  clock_.Advance(std::chrono::seconds(10));
+  Look();
+  EXPECT_TRUE(image().starts_with("registry/quorate:")) << image();
+  cluster["metadata"].erase("resourceVersion");
+  cluster["spec"]["image"]["repository"] = "mirror/quorate";
+  api_.Put(resources::kEtcdClusters, cluster);
+  Look();
+  Look();
+  EXPECT_TRUE(image().starts_with("mirror/quorate:")) << image();
+}
+
 TEST_F(StoreCheckTest, APodListsTheStoreWhileARequestIsOpen) {
   const auto annotation = [&](const kube::Resource& resource, const std::string& name) {
     return kube::Annotation(api_.Peek(resource, {"default", name}), "quorate.dev/list");
