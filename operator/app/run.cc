@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <ctime>
+#include <functional>
 #include <memory>
 #include <string>
 #include <thread>
@@ -25,6 +26,7 @@
 #include "operator/app/wiring.h"
 #include "operator/kube/config.h"
 #include "operator/kube/rest_client.h"
+#include "operator/runtime/metrics.h"
 
 namespace quorate::op::app {
 namespace {
@@ -93,8 +95,10 @@ Status DetectOwnImage(kube::Http& http, io::Clock& clock, WiringOptions& wiring)
   if (!pod.ok()) {
     if (kube::ReasonOf(pod.error()) != kube::Reason::kForbidden && !kube::IsNotFound(pod.error()))
       return pod.error();
-    log::Warn("cannot read the operator's pod; members will not get its digest and pull Secrets",
-              {{"error", pod.error().message}});
+    log::Warn(
+        "cannot read the operator's pod, so members will not get its digest and pull Secrets; "
+        "grant it get on pods in its namespace",
+        {{"error", pod.error().message}});
     return {};
   }
   wiring.own_image = OwnImageOf(*pod);
@@ -113,14 +117,7 @@ Status DetectPlatform(const kube::ConnectionConfig& connection, kube::Http& http
   if (options.pod_name.empty()) options.pod_name = HostName();
   if (!connection.in_cluster) return {};
   if (options.pod_namespace.empty()) options.pod_namespace = connection.ns;
-  // The pod's network may not be ready yet, and a restart would take longer than a few attempts.
-  constexpr int kAttemptsMax = 10;
-  Status detected = DetectOwnImage(http, clock, wiring);
-  for (int attempt = 1; !detected.ok() && attempt < kAttemptsMax; ++attempt) {
-    std::this_thread::sleep_for(std::chrono::seconds(1));
-    detected = DetectOwnImage(http, clock, wiring);
-  }
-  return detected;
+  return DetectOwnImage(http, clock, wiring);
 }
 
 // The ports for probes and metrics; if both have the same address, `health` serves both.
@@ -147,6 +144,24 @@ Result<Endpoints> StartEndpoints(const config::Options& options, net::EventLoop&
   return out;
 }
 
+// Repeats `attempt` until it succeeds, while the probes report live but not ready. An exit would
+// add the kubelet's back-off to the API server's outage. Returns false after a signal.
+Result<bool> AwaitApiServer(const config::Options& options, net::EventLoop& loop,
+                            const sigset_t& signals, const std::function<Status()>& attempt) {
+  const runtime::Metrics metrics;
+  runtime::Health health(metrics);
+  health.AddReady({"api-server", [] { return "the API server has not answered yet"; }});
+  const Endpoints endpoints = TRY(StartEndpoints(options, loop, health));
+  const timespec pause{1, 0};
+  std::string reported;
+  for (Status done = attempt(); !done.ok(); done = attempt()) {
+    if (std::exchange(reported, done.error().message) != done.error().message)
+      log::Warn("waiting for the API server", {{"error", reported}});
+    if (sigtimedwait(&signals, nullptr, &pause) > 0) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 int RunOperator(const config::Options& options) {
@@ -164,8 +179,15 @@ int RunOperator(const config::Options& options) {
 
   WiringOptions wiring_options;
   wiring_options.options = options;
-  const Status detected = DetectPlatform(*connection, **http, clock, wiring_options);
-  if (!detected.ok()) return CannotWork(detected.error());
+  net::EventLoop loop("http");
+  loop.Start();
+  const auto detect = [&] { return DetectPlatform(*connection, **http, clock, wiring_options); };
+  if (const Status detected = detect(); !detected.ok()) {
+    if (!connection->in_cluster) return CannotWork(detected.error());
+    const auto answered = AwaitApiServer(options, loop, signals, detect);
+    if (!answered.ok()) return CannotWork(answered.error());
+    if (!*answered) return 0;
+  }
   wiring_options.identity =
       wiring_options.options.pod_name + "_" + ToHex(random.Next()).substr(0, 8);
   wiring_options.lease_namespace = !options.leader_elect_namespace.empty()
@@ -176,8 +198,6 @@ int RunOperator(const config::Options& options) {
     client.metadata["quorate-operator"] = "true";  // for read-only members (api/read_only.h)
     return etcdclient::MakeClient(std::move(client));
   };
-  net::EventLoop loop("http");
-  loop.Start();
   http::HttpClient members(loop, {});
   wiring_options.ask_versions = MakeMemberStatusClient(members);
   wiring_options.ask_archive = MakeArchiverStatusClient(members);

@@ -104,6 +104,32 @@ metadata: {name: a, namespace: default}
 spec: {replicas: 3, version: 3.6.0, tls: {mode: None}}
 )";
 
+TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
+  InstallCrds();
+  const auto write_token = [&](const std::string& token) {
+    EXPECT_TRUE(io::WriteFile(disk_, scratch_.path() + "/token", AsBytes(token)).ok());
+  };
+  write_token("unknown");
+  health_port_ = test::FreePort();
+  constexpr const char* kAsPod = R"(
+    mount -t tmpfs pod /var/run
+    mkdir -p /var/run/secrets/kubernetes.io
+    ln -s "$1" /var/run/secrets/kubernetes.io/serviceaccount
+    cp "$2" "$1/ca.crt"
+    exec env -i KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT="${3##*:}" "$4" \
+      --metrics-bind-address=0 --health-probe-bind-address="127.0.0.1:$5")";
+  const ChildProcess program({"/usr/bin/unshare", "--mount", "sh", "-ec", kAsPod, "sh",
+                              scratch_.path(), server_->ca_file(), server_->url(),
+                              test::Program("quorate-operator"), std::to_string(health_port_)},
+                             LogFile());
+  ASSERT_TRUE(test::WaitFor([&] { return test::HttpGet(health_port_, "/healthz") == "ok"; },
+                            std::chrono::seconds(20)))
+      << Log();
+  EXPECT_FALSE(Ready());
+  write_token(server_->token());
+  EXPECT_TRUE(test::WaitFor([&] { return Ready(); }, std::chrono::seconds(20))) << Log();
+}
+
 TEST_F(RealApiServerTest, TheSeedIsMadeAndEverythingIsSaid) {
   InstallCrds();
   auto program = StartOperator();
