@@ -1,5 +1,6 @@
 #include "operator/controllers/inherited_metadata.h"
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,10 +21,10 @@ namespace resources = kube::resources;
 constexpr const char* kAnnotationInherited = "quorate.dev/inherited";
 
 // The merge patch for the object's metadata; null if it needs none.
-Json InheritancePatch(const api::EtcdCluster& cluster, const Json& object) {
+Json InheritancePatch(const std::optional<api::InheritedMetadata>& inherited, const Json& object) {
   const std::string recorded = kube::Annotation(object, kAnnotationInherited);
   Json patch;
-  if (!cluster.spec.inherited_metadata && recorded.empty()) return patch;
+  if (!inherited && recorded.empty()) return patch;
   const Json before = ParseJson(recorded);
   Json record;
   const auto inherit = [&](const std::string& map, const api::Labels& wanted) {
@@ -40,7 +41,7 @@ Json InheritancePatch(const api::EtcdCluster& cluster, const Json& object) {
       if (!current.contains(key) || current.at(key) != value) patch[map][key] = value;
     }
   };
-  const auto wanted = cluster.spec.inherited_metadata.value_or(api::InheritedMetadata());
+  const auto wanted = inherited.value_or(api::InheritedMetadata());
   inherit("labels", wanted.labels);
   inherit("annotations", wanted.annotations);
   const std::string text = record.is_null() ? "" : DumpJson(record);
@@ -49,11 +50,28 @@ Json InheritancePatch(const api::EtcdCluster& cluster, const Json& object) {
   return patch;
 }
 
+// Once the object's cluster is gone, its retained PVCs still show what they have inherited.
+Result<std::optional<api::InheritedMetadata>> FindInheritance(kube::Reader& cached,
+                                                              const Json& object) {
+  if (const auto cluster = TRY(FindServedCluster(cached, object)))
+    return cluster->spec.inherited_metadata;
+  const std::string name = kube::Label(object, api::kLabelCluster);
+  std::optional<api::InheritedMetadata> inherited;
+  if (name.empty()) return inherited;
+  const auto claims = TRY(cached.List(resources::kPersistentVolumeClaims, kube::Namespace(object),
+                                      std::string(api::kLabelCluster) + "=" + name));
+  if (claims.empty()) return inherited;
+  const Json record = ParseJson(kube::Annotation(*claims.front(), kAnnotationInherited));
+  inherited = {.labels = kube::TextMap(record, "/labels"),
+               .annotations = kube::TextMap(record, "/annotations")};
+  return inherited;
+}
+
 Status UpdateUnwatched(kube::Client& live, const api::EtcdCluster& cluster,
                        const kube::Resource& resource, const std::string& name) {
   auto object = TRY(kube::FindObject(live, resource, {cluster.meta.namespace_name, name}));
   if (!object || kube::Label(*object, api::kLabelManagedBy) != api::kManagedBy) return {};
-  const Json patch = InheritancePatch(cluster, *object);
+  const Json patch = InheritancePatch(cluster.spec.inherited_metadata, *object);
   if (patch.is_null()) return {};
   (*object)["metadata"].merge_patch(patch);
   TRY(live.Update(resource, *object));
@@ -79,9 +97,8 @@ Status UpdateSecretsAndPolicy(kube::Client& live, kube::Reader& cached,
 }  // namespace
 
 Status InheritMetadata(kube::Reader& cached, Json& object) {
-  const auto cluster = TRY(FindServedCluster(cached, object));
-  if (!cluster) return {};
-  const Json patch = InheritancePatch(*cluster, object);
+  const auto inherited = TRY(FindInheritance(cached, object));
+  const Json patch = InheritancePatch(inherited, object);
   if (!patch.is_null()) object["metadata"].merge_patch(patch);
   return {};
 }
@@ -98,7 +115,7 @@ Status UpdateInheritedMetadata(kube::Client& live, kube::Reader& cached,
         {resources::kPods, api::kLabelArchive}}) {
     const std::string selector = std::string(label) + "=" + cluster.meta.name;
     for (const auto& object : TRY(cached.List(resource, cluster.meta.namespace_name, selector))) {
-      Json patch = InheritancePatch(cluster, *object);
+      Json patch = InheritancePatch(cluster.spec.inherited_metadata, *object);
       if (patch.is_null() || kube::IsDeleting(*object)) continue;
       // These go first, because only an outdated object in the cache causes another attempt.
       if (!std::exchange(has_begun, true)) TRY(UpdateSecretsAndPolicy(live, cached, cluster));

@@ -36,11 +36,14 @@ KeptAccounts ParseKeptAccounts(const std::optional<Json>& secret, const api::Etc
   for (const Json& name : json["rolesToRemove"]) {
     if (name.is_string()) kept.roles_to_remove.insert(name.get<std::string>());
   }
+  kept.removals_of = kube::Text(json, "/removalsOf");
   return kept;
 }
 
 std::string FormatKeptAccounts(const KeptAccounts& kept) {
-  Json json = {{"usersToRemove", kept.users_to_remove}, {"rolesToRemove", kept.roles_to_remove}};
+  Json json = {{"usersToRemove", kept.users_to_remove},
+               {"rolesToRemove", kept.roles_to_remove},
+               {"removalsOf", kept.removals_of}};
   for (const auto& [user, one] : kept.passwords) {
     Json& entry = json["passwords"][user];
     entry = {{"password", one.password}, {"generated", api::FormatTime(one.generated)}};

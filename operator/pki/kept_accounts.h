@@ -31,6 +31,7 @@ struct KeptAccounts {
   // Accounts that are still in the data, although their objects have been deleted.
   std::set<std::string> users_to_remove;
   std::set<std::string> roles_to_remove;
+  std::string removals_of;  // the identity of the cluster from which they were deleted
 
   bool has_removals() const { return !users_to_remove.empty() || !roles_to_remove.empty(); }
   bool operator==(const KeptAccounts&) const = default;

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <set>
 
-#include "foundation/base/log.h"
+#include "operator/api/cluster_identity.h"
 #include "operator/api/names.h"
 #include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/controllers/final_backup.h"
@@ -26,28 +26,29 @@ std::set<std::string>& NamesToRemove(pki::KeptAccounts& kept, AccountKind kind) 
   return kind == AccountKind::kUser ? kept.users_to_remove : kept.roles_to_remove;
 }
 
-// A refusal does not hold up the deletion, which may be that of the whole namespace.
-Status NoteForNextCluster(kube::Client& live, const kube::ObjectRef& ref, AccountKind kind,
-                          const std::string& name) {
+// Without the note, the account would keep its access, so its object stays until that is written.
+Hindrance NoteRemoval(kube::Client& live, const api::EtcdCluster& cluster, AccountKind kind,
+                      const std::string& name) {
+  const Status noted = pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
+    NamesToRemove(kept, kind).insert(name);
+    kept.removals_of = api::IdentityOf(cluster);
+  });
+  if (noted.ok() || kube::ReasonOf(noted.error()) == kube::Reason::kNamespaceTerminating) return {};
+  return "no member runs, and the removal cannot be recorded: " + noted.error().message +
+         "; let the operator write Secret " + pki::AccountsSecretName(cluster.meta.name);
+}
+
+Result<Hindrance> NoteForNextCluster(kube::Client& live, const kube::ObjectRef& ref,
+                                     AccountKind kind, const std::string& name) {
   auto claims = TRY(live.List(resources::kPersistentVolumeClaims, ref.ns,
                               std::string(api::kLabelCluster) + "=" + ref.name));
   std::erase_if(claims, [](const kube::ObjectPtr& claim) { return kube::IsDeleting(*claim); });
-  if (claims.empty()) return {};
+  if (claims.empty()) return Hindrance();
   api::EtcdCluster deleted;
   deleted.meta.namespace_name = ref.ns;
   deleted.meta.name = ref.name;
   deleted.meta.uid = kube::Label(*claims.front(), api::kLabelClusterUid);
-  Status noted = pki::EditKeptAccounts(
-      live, deleted, [&](pki::KeptAccounts& kept) { NamesToRemove(kept, kind).insert(name); });
-  if (noted.ok()) return noted;
-  const kube::Reason reason = kube::ReasonOf(noted.error());
-  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid &&
-      reason != kube::Reason::kNamespaceTerminating)
-    return noted;
-  log::Warn(
-      "a deleted account stays in the retained volumes",
-      {{"cluster", kube::ToString(ref)}, {"account", name}, {"error", noted.error().message}});
-  return {};
+  return NoteRemoval(live, deleted, kind, name);
 }
 
 Result<Hindrance> RemoveNow(const MemberAccess& members, const api::EtcdCluster& cluster,
@@ -71,20 +72,24 @@ Result<std::set<std::string>> DeclaredNames(kube::Client& live, const api::EtcdC
   return names;
 }
 
-Status FinishRemoval(kube::Client& live, const api::EtcdCluster& cluster,
-                     access::Accounts& accounts, AccountKind kind, const std::string& name,
-                     api::Time now) {
-  const bool stays =
-      name == access::kRoot || TRY(DeclaredNames(live, cluster, kind)).contains(name);
-  if (!stays) {
-    TRY(accounts.Remove(kind, name));
-    TRY(RecordDeletion(live, {cluster.meta.namespace_name, cluster.meta.name}, kind, name, now));
+Status FinishRemovalsOfKind(kube::Client& live, const api::EtcdCluster& cluster,
+                            access::Accounts& accounts, AccountKind kind,
+                            const std::set<std::string>& names, api::Time now) {
+  if (names.empty()) return {};
+  const auto declared = TRY(DeclaredNames(live, cluster, kind));
+  for (const std::string& name : names) {
+    const bool stays = name == access::kRoot || declared.contains(name);
+    if (!stays) {
+      TRY(accounts.Remove(kind, name));
+      TRY(RecordDeletion(live, {cluster.meta.namespace_name, cluster.meta.name}, kind, name, now));
+    }
+    TRY(pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
+      NamesToRemove(kept, kind).erase(name);
+      if (!stays && kind == AccountKind::kUser && kept.passwords.contains(name))
+        kept.passwords[name].expires = now + kLateUserGrace;
+    }));
   }
-  return pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
-    NamesToRemove(kept, kind).erase(name);
-    if (!stays && kind == AccountKind::kUser && kept.passwords.contains(name))
-      kept.passwords[name].expires = now + kLateUserGrace;
-  });
+  return {};
 }
 
 }  // namespace
@@ -101,18 +106,16 @@ Result<Hindrance> RemoveAccount(kube::Client& live, const MemberAccess& members,
       if (object && !kube::Text(*object, field).empty())
         return Hindrance("its cluster serves until the final backup is complete");
     }
-    TRY(NoteForNextCluster(live, cluster, kind, name));
-    return Hindrance();
+    return NoteForNextCluster(live, cluster, kind, name);
   }
   if (!model::UsesTls(*found)) return Hindrance();
   const bool hibernates = found->spec.replicas == 0 && found->status.replicas == 0;
-  if (!hibernates) {
-    if (Hindrance hindrance = TRY(RemoveNow(members, *found, kind, name))) return hindrance;
-    TRY(RecordDeletion(live, cluster, kind, name, now));
-  }
+  Hindrance hindrance = hibernates ? NoteRemoval(live, *found, kind, name)
+                                   : TRY(RemoveNow(members, *found, kind, name));
+  if (hindrance) return hindrance;
+  if (!hibernates) TRY(RecordDeletion(live, cluster, kind, name, now));
   TRY(pki::EditKeptAccounts(live, *found, [&](pki::KeptAccounts& kept) {
     if (kind == AccountKind::kUser) kept.passwords.erase(name);
-    if (hibernates) NamesToRemove(kept, kind).insert(name);
   }));
   return Hindrance();
 }
@@ -123,11 +126,16 @@ Status FinishRemovals(kube::Client& live, const api::EtcdCluster& cluster,
   TRY(pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
     std::erase_if(kept.passwords,
                   [&](const auto& one) { return one.second.expires.value_or(now) < now; });
+    // The accounts of a migration's source are not those that an earlier cluster has deleted.
+    const auto& bootstrap = cluster.spec.bootstrap;
+    if (bootstrap && bootstrap->migrate_from && !api::HadUid(cluster, kept.removals_of)) {
+      kept.users_to_remove.clear();
+      kept.roles_to_remove.clear();
+    }
     noted = kept;
   }));
   for (const AccountKind kind : {AccountKind::kUser, AccountKind::kRole}) {
-    for (const std::string& name : NamesToRemove(noted, kind))
-      TRY(FinishRemoval(live, cluster, accounts, kind, name, now));
+    TRY(FinishRemovalsOfKind(live, cluster, accounts, kind, NamesToRemove(noted, kind), now));
   }
   return {};
 }

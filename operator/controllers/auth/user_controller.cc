@@ -171,7 +171,8 @@ Status UserController::KeepPassword(const api::EtcdUser& user, const api::EtcdCl
   const kube::Reason reason = kube::ReasonOf(stored.error());
   if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return stored;
   events_.Record(api::ToJson(user), runtime::EventType::kWarning, "PasswordNotKept", "Reconcile",
-                 "the password would not survive a reinstallation: " + stored.error().message);
+                 "the password would not survive a reinstallation: " + stored.error().message +
+                     "; let the operator write that Secret, or use passwordSecretRef");
   return {};
 }
 

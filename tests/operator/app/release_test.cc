@@ -3,7 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "operator/access/accounts.h"
+#include "operator/controllers/auth/account_removal.h"
+#include "operator/controllers/fleet_membership.h"
 #include "operator/kube/secret.h"
+#include "operator/pki/kept_accounts.h"
 #include "tests/operator/app/scene.h"
 
 namespace quorate::op::app {
@@ -121,6 +124,46 @@ TEST_F(HelmReleaseTest, AUserThatIsDeletedAloneLosesItsPasswordAlsoDuringHiberna
   Upgrade({{"replicas", 1}});
   EXPECT_THAT(AccountsInEtcd(), ElementsAre("app"));
   EXPECT_NE(Password("app"), leaked);
+}
+
+TEST_F(HelmReleaseTest, AUserStaysUntilItsRemovalIsRecordedWithTheClustersLabels) {
+  Install({"app"}, {{"inheritedMetadata", {{"labels", {{"team", "a"}}}}}});
+  scene_.api.SetAdmission([](const kube::Resource& kind, const Json& /*object*/) {
+    return kind == resources::kSecrets ? "exceeded quota" : "";
+  });
+  scene_.api.Remove(resources::kSecrets, {"default", "a-kept-accounts"});
+  scene_.api.Delete(resources::kEtcdClusters, {"default", "a"});
+  scene_.api.Delete(resources::kEtcdUsers, {"default", "app"});
+  scene_.Pass(60);
+  ASSERT_THAT(scene_.Names(resources::kEtcdClusters), IsEmpty());
+  EXPECT_THAT(scene_.Get(resources::kEtcdUsers, "app").dump(), HasSubstr("exceeded quota"));
+  scene_.api.SetAdmission(nullptr);
+  Uninstall();
+  EXPECT_THAT(NotOfTeam("a"), IsEmpty());
+  Install({});
+  EXPECT_THAT(AccountsInEtcd(), IsEmpty());
+}
+
+TEST_F(HelmReleaseTest, AMigrationRemovesNoAccountThatAnEarlierClusterHasDeleted) {
+  Install({});
+  kube::Client client(scene_.api, scene_.clock(), {});
+  const auto etcd = scene_.etcd.Connect({"https://a-client.default.svc:2379"}, "root");
+  access::Accounts accounts(*etcd);
+  ASSERT_TRUE(accounts.EnsureUser({.name = "app", .roles = {}, .password = "p"}, true).ok());
+  auto cluster = controllers::ReadCluster(client, scene_.Cluster()).value();
+  cluster.spec.bootstrap.emplace().migrate_from.emplace();
+  const auto after_removal_by = [&](const std::string& identity) {
+    const auto note = [&](pki::KeptAccounts& kept) {
+      kept.users_to_remove = {"app"};
+      kept.removals_of = identity;
+    };
+    EXPECT_TRUE(pki::EditKeptAccounts(client, cluster, note).ok());
+    EXPECT_TRUE(controllers::auth::FinishRemovals(client, cluster, accounts, {}).ok());
+    EXPECT_FALSE(pki::ReadKeptAccounts(client, cluster)->has_removals());
+    return AccountsInEtcd();
+  };
+  EXPECT_THAT(after_removal_by("earlier"), ElementsAre("app"));
+  EXPECT_THAT(after_removal_by(cluster.meta.uid), IsEmpty());
 }
 
 TEST_F(HelmReleaseTest, NoSecretOutlivesTheVolumes) {
