@@ -304,6 +304,8 @@ void H2Stream::ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<
     if (!AdmitReply(total)) return state_.Cancel();  // the handler need not produce the rest
     CountMessage(total);
     connection_->CountOutput(answer_.queue.PushPrefix(total));
+    // As with a whole reply, the client enforces its deadline from here on.
+    deadline_.Drop(*context_);
   }
   const bool last = offset + part->size() == total;
   connection_->CountOutput(answer_.queue.Push(std::move(part)));
@@ -338,6 +340,10 @@ void H2Stream::Finish(int code, std::string_view text) {
   answer_.Finish(code, text);
   count_.End(code);
   deadline_.Drop(*context_);
+  // grpc-go ignores a status that follows half a message, and reports Internal, which etcd's client
+  // does not retry. Only reads are answered in parts, so it is safe to repeat the call.
+  if (kind_ == Kind::kUnary && answer_.started() && code == static_cast<int>(Code::kUnavailable))
+    return connection_->ResetStream(*this, NGHTTP2_REFUSED_STREAM);
   StartAnswer();
 }
 

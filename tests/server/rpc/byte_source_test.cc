@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <memory>
+#include <utility>
 
 #include "tests/server/rpc/grpc_peer.h"
 #include "tests/server/rpc/harness.h"
@@ -48,13 +49,13 @@ TEST(ByteSourceTest, TheClientGetsEveryByte) {
 }
 
 // Announces `total` bytes, sends three parts of 100,000, and fails the call if that was not all.
-std::shared_ptr<Router> ServeParts(std::size_t total) {
+std::shared_ptr<Router> ServeParts(std::size_t total, Code code = Code::kDataLoss) {
   auto router = std::make_shared<Router>();
-  router->Unary("/test.Source/Read", [total](const std::shared_ptr<UnaryCall>& call) {
+  router->Unary("/test.Source/Read", [total, code](const std::shared_ptr<UnaryCall>& call) {
     for (int i = 0; i < 3; ++i) {
-      call->loop().Post([call, total, i] {
+      call->loop().Post([call, total, code, i] {
         call->ReplyPart(total, std::make_shared<CountingSource>(100'000));
-        if (i == 2) call->Fail({Code::kUnavailable, "the rest is missing"});
+        if (i == 2) call->Fail({code, "the rest is missing"});
       });
     }
   });
@@ -77,6 +78,42 @@ TEST(ByteSourceTest, AReplyThatFailsAfterAPartIsAnErrorAndTheConnectionGoesOn) {
     EXPECT_EQ(answer.status.error_message(), "the rest is missing");
     EXPECT_TRUE(answer.message.empty());
   }
+}
+
+TEST(ByteSourceTest, AReplyThatBecomesUnavailableAfterAPartIsRefused) {
+  RpcHarness harness({}, ServeParts(300'001, Code::kUnavailable));
+  const RawClient client(harness);
+  client.Greet();
+  ASSERT_TRUE(
+      client.Send(OpenStream(1, "/test.Source/Read") + Frame(kData, 0x1, 1, std::string(5, '\0'))));
+  const std::string refused = Frame(kResetStream, 0, 1, std::string("\0\0\0\x07", 4));
+  EXPECT_NE(client.ReadUntil(refused).find(refused), std::string::npos);
+}
+
+TEST(ByteSourceTest, TheDeadlineDoesNotCutAReplyInHalf) {
+  auto router = std::make_shared<Router>();
+  std::shared_ptr<UnaryCall> begun;
+  router->Unary("/test.Source/Read", [&](const std::shared_ptr<UnaryCall>& call) {
+    call->ReplyPart(30, std::make_shared<CountingSource>(10));
+    begun = call;
+  });
+  RpcHarness harness({}, router);
+  const RawClient client(harness);
+  client.Greet();
+  const std::string headers =
+      HeaderBlock("/test.Source/Read") + std::string("\0\014grpc-timeout\004500m", 19);
+  ASSERT_TRUE(client.Send(Frame(kHeaders, 0x4, 1, headers) +
+                          Frame(kData, 0x1, 1, std::string(5, '\0')) +
+                          Frame(kHeaders, 0x4, 3, headers)));
+  // The second call never sends its request, so its reset shows that both deadlines have passed.
+  const std::string expired = Frame(kResetStream, 0, 3, std::string(4, '\0'));
+  ASSERT_NE(client.ReadUntil(expired).find(expired), std::string::npos);
+  harness.loop.loop.RunSync([&] {
+    ASSERT_NE(begun, nullptr);
+    std::exchange(begun, nullptr)->ReplyPart(30, std::make_shared<CountingSource>(20));
+  });
+  const std::string rest = CountingSource(20).ReadAll();
+  EXPECT_NE(client.ReadUntil(rest).find(rest), std::string::npos);
 }
 
 TEST(ByteSourceTest, TheLimitAppliesToAllPartsTogether) {
