@@ -173,8 +173,9 @@ Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& 
   return Outcome{std::chrono::seconds(1), "", ""};
 }
 
-// While a CRD is being deleted, the API server answers every create with 405 before it checks
-// anything else. The name is taken, so the dry run fails in any case.
+// While a CRD is being deleted, the API server refuses every create before it asks quotas and
+// policies: with 405 or, in newer versions, with 403. The name is taken, so the dry run fails in
+// any case. An answer that proves nothing is an error, so that the backup stays.
 Result<bool> BackupRemoval::IsCrdBeingDeleted(const api::EtcdBackup& backup) {
   api::EtcdBackup same;
   same.meta.name = backup.meta.name;
@@ -183,11 +184,13 @@ Result<bool> BackupRemoval::IsCrdBeingDeleted(const api::EtcdBackup& backup) {
   const auto asked = live_.Create(resources::kEtcdBackups, api::ToJson(same), {.dry_run = true});
   if (asked.ok()) return false;
   const kube::Reason reason = kube::ReasonOf(asked.error());
-  const bool answered = reason != kube::Reason::kServiceUnavailable &&
-                        reason != kube::Reason::kTimeout &&
-                        reason != kube::Reason::kTooManyRequests;
-  if (!answered) return asked.error();
-  return reason == kube::Reason::kMethodNotAllowed;
+  if (reason == kube::Reason::kMethodNotAllowed ||
+      asked.error().message.find("custom resource definition is terminating") != std::string::npos)
+    return true;
+  if (reason == kube::Reason::kAlreadyExists || reason == kube::Reason::kForbidden ||
+      reason == kube::Reason::kInvalid || reason == kube::Reason::kNamespaceTerminating)
+    return false;
+  return asked.error();
 }
 
 Result<bool> BackupRemoval::IsClusterGone(const api::EtcdBackup& backup) {

@@ -130,6 +130,34 @@ TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
   EXPECT_TRUE(test::WaitFor([&] { return Ready(); }, std::chrono::seconds(20))) << Log();
 }
 
+TEST_F(RealApiServerTest, DeletingTheCrdDeletesNoStoredBackup) {
+  InstallCrds();
+  ASSERT_EQ(Apply(R"(
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata: {name: s, namespace: default}
+spec: {pvc: {claimName: backups}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackup
+metadata: {name: b, namespace: default, finalizers: [quorate.dev/stored-object]}
+spec: {clusterRef: {name: a}, storeRef: {name: s}, deletionPolicy: Delete}
+)"),
+            "");
+  const auto completed =
+      Kubectl({"patch", "etcdbackup/b", "--subresource=status", "--type=merge", "-p",
+               R"({"status": {"phase": "Completed", "location": "default/a/u/1-2-3"}})"});
+  ASSERT_EQ(completed.exit, 0) << completed.err;
+  ASSERT_EQ(Kubectl({"delete", "crd/etcdbackups.quorate.dev", "--wait=false"}).exit, 0);
+  ASSERT_TRUE(test::WaitFor([&] { return kube::IsDeleting(Get(resources::kEtcdBackups, "b")); },
+                            std::chrono::seconds(30)));
+  const auto program = StartOperator();
+  EXPECT_TRUE(
+      test::WaitFor([&] { return Count(resources::kEtcdBackups) == 0; }, std::chrono::seconds(30)));
+  EXPECT_EQ(Count(resources::kPods), 0U);
+  EXPECT_NE(Log().find("the EtcdBackup CRD is being deleted"), std::string::npos) << Log();
+}
+
 TEST_F(RealApiServerTest, TheSeedIsMadeAndEverythingIsSaid) {
   InstallCrds();
   auto program = StartOperator();
