@@ -4,6 +4,9 @@
 . "$HERE/disasters.sh"
 "$ROOT/deploy/local/parts.sh" registry release krew minio >/dev/null
 "$ROOT/deploy/packages.sh" release >&2
+# shellcheck source=../../../deploy/lib/debian.sh
+. "$ROOT/deploy/lib/debian.sh"
+enable_arm64_emulation  # that of release.sh ends with its mount namespace
 own_cluster release --nodes 2
 state=${KUBECONFIG%/*} subnet=$(cat "${KUBECONFIG%/*}/subnet")
 REGISTRY=10.$subnet.0.1:5000 USER_DIR=$(mktemp -d) DIST=$USER_DIR/dist
@@ -75,7 +78,8 @@ ectl orders put order 42 >/dev/null
 
 tell "--- everything but the bucket is lost"
 K delete namespace db >/dev/null
-K delete -f "$DIST/install.yaml" >/dev/null
+K delete crd etcdbackups.quorate.dev --timeout=2m >/dev/null  # while the operator can remove their finalizers
+K delete -f "$DIST/install.yaml" --ignore-not-found --timeout=5m >/dev/null
 sed -n '/^```yaml/,/^```$/{/^```/d; p}' "$ROOT/docs/troubleshoot/new-kubernetes.md" | sed -e "s/etcd-backups/$BUCKET/" \
   -e "s/ACCESS_KEY_ID: .*/ACCESS_KEY_ID: $S3_USER/; s/SECRET_ACCESS_KEY: .*/SECRET_ACCESS_KEY: $S3_PASSWORD/" \
   -e "s|region: .*|endpoint: http://$S3_HOST:9000|" >store.yaml
