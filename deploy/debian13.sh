@@ -40,10 +40,10 @@ enter_system() {
   mount --rbind /usr/local "$TREE/usr/local"
   for path in /var/cache /var/lib /etc /usr; do mount --rbind "$TREE$path" "$path"; done
   hash -r
-  # Cached Python packages fit only one release. Go programs and images fit both.
+  # Cached Python packages and buildah's store fit only one release. Go programs fit both.
   export QUORATE_CACHE=/var/cache/quorate
-  mkdir -p "$QUORATE_CACHE" "${TREE%/*}"/{parts,images}
-  ln -sf "${TREE%/*}"/{parts,images,.lock} "$QUORATE_CACHE/"
+  mkdir -p "$QUORATE_CACHE" "${TREE%/*}/parts"
+  ln -sf "${TREE%/*}"/{parts,.lock} "$QUORATE_CACHE/"
   command -v npm >/dev/null || { apt-get update -qq && apt-get install -qq -y --no-install-recommends npm; } >/dev/null
 }
 

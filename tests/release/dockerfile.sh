@@ -3,7 +3,6 @@
 # The daemon is Debian 12's. It runs from a temporary directory, and leaves the host's network and any other Docker alone.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-IMAGES=${QUORATE_CACHE:-$HOME/.cache/quorate}/images
 BASE=docker.io/library/debian:trixie-slim
 WORK=$(mktemp -d)
 
@@ -18,7 +17,11 @@ clean_up() {
 trap clean_up EXIT
 
 "$ROOT/deploy/packages.sh" cluster >&2
-"$ROOT/deploy/debian13.sh" sh -c '"$0/packages.sh" cluster && "$0/image.sh" --base' "$ROOT/deploy"
+# shellcheck disable=SC2016  # the inner shell expands these
+"$ROOT/deploy/debian13.sh" sh -ec '"$0/packages.sh" cluster; "$0/image.sh" --base
+  images=${QUORATE_CACHE:-$HOME/.cache/quorate}/images
+  STORAGE_DRIVER=vfs buildah --root "$images/store" --runroot "$images/run" push --quiet "$1" "docker-archive:$2:$1"' \
+  "$ROOT/deploy" "$BASE" "$WORK/base.tar"
 cd "$WORK"
 apt-get download -q docker.io 2>/dev/null
 dpkg-deb --extract docker.io_*.deb docker
@@ -37,7 +40,6 @@ dockerd --config-file daemon.json --host "$DOCKER_HOST" --containerd "$WORK/cont
 DAEMON=$!
 timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.5; done' || { tail docker.log >&2; fail "dockerd does not start"; }
 
-STORAGE_DRIVER=vfs buildah --root "$IMAGES/store" --runroot "$IMAGES/run" push --quiet "$BASE" "docker-archive:base.tar:$BASE"
 docker load --quiet --input base.tar
 git clone --quiet "$ROOT" clone
 docker build --network host --memory 5g --tag quorate clone | tee build.log | { grep -E '^Step |jobs$' || true; } ||
