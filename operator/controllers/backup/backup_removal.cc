@@ -184,9 +184,14 @@ Result<bool> BackupRemoval::IsCrdBeingDeleted(const api::EtcdBackup& backup) {
   const auto asked = live_.Create(resources::kEtcdBackups, api::ToJson(same), {.dry_run = true});
   if (asked.ok()) return false;
   const kube::Reason reason = kube::ReasonOf(asked.error());
+  const auto says = [&](std::string_view text) {
+    return asked.error().message.find(text) != std::string::npos;
+  };
   if (reason == kube::Reason::kMethodNotAllowed ||
-      asked.error().message.find("custom resource definition is terminating") != std::string::npos)
+      says("custom resource definition is terminating"))
     return true;
+  // Authorization runs before the API server looks at the CRD.
+  if (says("cannot create resource")) return asked.error();
   if (reason == kube::Reason::kAlreadyExists || reason == kube::Reason::kForbidden ||
       reason == kube::Reason::kInvalid || reason == kube::Reason::kNamespaceTerminating)
     return false;

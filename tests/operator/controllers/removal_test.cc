@@ -108,6 +108,22 @@ TEST_F(BackupTest, DeletingTheCrdLeavesEveryBackupInItsStore) {
             std::string::npos);
 }
 
+TEST_F(BackupTest, ABackupStaysWhileRbacHidesWhetherItsCrdIsBeingDeleted) {
+  PutBackup("b");
+  Complete("b");
+  api_.Delete(resources::kEtcdBackups, {"default", "b"});
+  std::string refusal = R"(User "operator" cannot create resource "etcdbackups")";
+  api_.SetAdmission([&](const kube::Resource& resource, const Json& object) {
+    return resource == resources::kEtcdBackups && kube::Uid(object).empty() ? refusal : "";
+  });
+  EXPECT_FALSE(backups_.Reconcile({"default", "b"}).ok());
+  EXPECT_TRUE(Names(resources::kPods).empty());
+
+  refusal = "exceeded quota: objects";
+  Run(backups_, "b");
+  EXPECT_EQ(Names(resources::kPods).size(), 1U);
+}
+
 TEST_F(BackupTest, AStoreThatIsGoneLeavesTheBackupBehindAndSaysWhere) {
   PutBackup("b");
   Complete("b");
