@@ -145,7 +145,7 @@ main() {
     shift
   done
   [ "$(id -u)" = 0 ] || die "building the image needs root; with docker or podman, run:" \
-    "docker build --target prebuilt --build-arg BASE=debian:$(debian_suite)-slim -t $TAG ."
+    "docker build --target prebuilt --build-arg BASE=$BASE -t $TAG ."
   command -v buildah debootstrap >/dev/null || die "buildah or debootstrap is missing; install the packages first: deploy/packages.sh cluster"
   if [ "$ARCH" != "$NATIVE" ]; then
     [ "$NATIVE/$ARCH" = amd64/arm64 ] || die "an image for $ARCH cannot be built on $NATIVE"

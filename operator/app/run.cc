@@ -156,7 +156,8 @@ Result<bool> AwaitApiServer(const config::Options& options, net::EventLoop& loop
   std::string reported;
   for (Status done = attempt(); !done.ok(); done = attempt()) {
     if (std::exchange(reported, done.error().message) != done.error().message)
-      log::Warn("waiting for the API server", {{"error", reported}});
+      log::Warn("waiting for the API server; check that it runs and that network policies allow it",
+                {{"error", reported}});
     if (sigtimedwait(&signals, nullptr, &pause) > 0) return false;
   }
   return true;

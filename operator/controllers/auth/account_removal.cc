@@ -34,8 +34,8 @@ Hindrance NoteRemoval(kube::Client& live, const api::EtcdCluster& cluster, Accou
     kept.removals_of = api::IdentityOf(cluster);
   });
   if (noted.ok() || kube::ReasonOf(noted.error()) == kube::Reason::kNamespaceTerminating) return {};
-  return "no member runs, and the removal cannot be recorded: " + noted.error().message +
-         "; let the operator write Secret " + pki::AccountsSecretName(cluster.meta.name);
+  return "no member runs, and the operator keeps trying to record the removal in Secret " +
+         pki::AccountsSecretName(cluster.meta.name) + ": " + noted.error().message;
 }
 
 Result<Hindrance> NoteForNextCluster(kube::Client& live, const kube::ObjectRef& ref,
