@@ -35,6 +35,7 @@ struct TornTail {
   std::string path;
   std::uint64_t offset = 0;  // where the unfinished write begins
   std::string reason;
+  std::string restored;  // the bytes that belong just before `offset`, if the file has lost them
 };
 
 // Where a Writer continues.

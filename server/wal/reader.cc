@@ -45,25 +45,36 @@ Status CheckPlace(const Record& record, std::size_t number, Walk& walk) {
   return {};
 }
 
-Status WalkSegment(std::string_view bytes, const std::string& path, bool first, bool last,
+Status WalkSegment(std::string bytes, const std::string& path, bool first, bool last,
                    const Visit& visit, Walk& walk) {
   FrameCursor cursor(bytes, walk.tail.crc, !first);
   std::uint64_t start = 0;
-  Outcome outcome = cursor.Next();
+  std::optional<std::uint64_t> restored;
+  const auto next = [&] {
+    const Outcome found = cursor.Next();
+    if (found != Outcome::kDamaged || !last) return found;
+    restored = RestoreLostBit(bytes, cursor.offset(), cursor.crc());
+    return restored ? cursor.Next() : found;
+  };
+  Outcome outcome = next();
   for (std::size_t number = 0; outcome == Outcome::kRecord; ++number) {
     Status status = CheckPlace(cursor.record(), number, walk);
     if (status.ok()) status = visit(cursor.record());
     if (!status.ok()) return Damage(status.error().message, path, start);
     CHECK(start < cursor.offset());
     start = cursor.offset();
-    outcome = cursor.Next();
+    outcome = next();
   }
   CHECK(cursor.offset() <= bytes.size());
   walk.tail.offset = cursor.offset();
   walk.tail.crc = cursor.crc();
-  if (outcome == Outcome::kEnd) return {};
+  if (outcome == Outcome::kEnd && !restored) return {};
   if (outcome == Outcome::kDamaged || !last) return Damage(cursor.reason(), path, cursor.offset());
-  walk.torn = TornTail{path, cursor.offset(), std::string(cursor.reason())};
+  walk.torn = TornTail{path, cursor.offset(), std::string(cursor.reason()), ""};
+  if (restored) {
+    walk.torn->reason = "a write lost a sector";
+    walk.torn->restored = bytes.substr(*restored, cursor.offset() - *restored);
+  }
   return {};
 }
 
@@ -73,8 +84,8 @@ Status ReadSegment(io::Disk& disk, std::string_view directory, const SegmentName
   walk.tail.sequence = segment.sequence;
   walk.tail.segment = ToFileName(segment);
   const std::string path = io::JoinPath(directory, walk.tail.segment);
-  const std::string bytes = TRY(io::ReadFile(disk, path));
-  return WalkSegment(bytes, path, first, last, visit, walk);
+  std::string bytes = TRY(io::ReadFile(disk, path));
+  return WalkSegment(std::move(bytes), path, first, last, visit, walk);
 }
 
 Status CheckIdentity(std::string_view directory, const Walk& walk) {

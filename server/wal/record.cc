@@ -78,6 +78,15 @@ bool AllZero(std::string_view bytes) {
   return bytes.find_first_not_of('\0') == std::string_view::npos;
 }
 
+// The first sector of zeros that starts inside the frame, or an offset from `frame_end` on.
+std::uint64_t FirstZeroSector(std::string_view segment, std::uint64_t frame_begin,
+                              std::uint64_t frame_end) {
+  std::uint64_t sector = (frame_begin / kSectorBytes + 1) * kSectorBytes;
+  while (sector < frame_end && !AllZero(segment.substr(sector, kSectorBytes)))
+    sector += kSectorBytes;
+  return sector;
+}
+
 // Whether flipping one bit of `data` changes its checksum by `difference`. A checksum is linear:
 // the change that one bit makes depends only on the bit's distance from the end.
 bool OneDataBitMakes(std::uint32_t difference, std::size_t data_bytes) {
@@ -140,6 +149,24 @@ void AppendRecord(std::string& out, RecordType type, std::string_view data, std:
     out[start + i] = static_cast<char>(header >> (8 * i));
   }
   out.append(pad, '\0');
+}
+
+std::optional<std::uint64_t> RestoreLostBit(std::span<char> segment, std::uint64_t offset,
+                                            std::uint32_t crc) {
+  const std::string_view bytes(segment.data(), segment.size());
+  const auto frame = ParseFrame(bytes, offset);
+  if (!frame || frame->record.data.empty()) return std::nullopt;
+  const std::string_view data = frame->record.data;
+  const auto data_end = static_cast<std::uint64_t>(data.data() - bytes.data()) + data.size();
+  const std::uint64_t sector = FirstZeroSector(bytes, offset, frame->end);
+  // Only one value of four adjacent bytes fits a CRC-32. With more, a match could be chance.
+  if (data_end > sector + sizeof(crc)) return std::nullopt;
+  for (std::uint64_t bit = sector * 8; bit < data_end * 8; ++bit) {
+    segment[bit / 8] = static_cast<char>(1U << (bit % 8));
+    if (Continues(*frame, crc)) return bit / 8;
+    segment[bit / 8] = '\0';
+  }
+  return std::nullopt;
 }
 
 FrameCursor::Outcome FrameCursor::Next() {
@@ -209,10 +236,7 @@ FrameCursor::Outcome FrameCursor::JudgeZeroLength() {
 // A record that was torn by a crash has lost whole sectors, which read as zeros. If no sector is
 // zero, or if intact records come before the zeros, good bytes have changed.
 FrameCursor::Outcome FrameCursor::JudgeBadRecord(std::uint64_t frame_end, std::string_view reason) {
-  std::uint64_t sector = (offset_ / kSectorBytes + 1) * kSectorBytes;
-  for (; sector < frame_end; sector += kSectorBytes) {
-    if (AllZero(segment_.substr(sector, kSectorBytes))) break;
-  }
+  const std::uint64_t sector = FirstZeroSector(segment_, offset_, frame_end);
   if (sector >= frame_end) return Stop(Outcome::kDamaged, reason);
   if (HoldsIntactPair(segment_, offset_ + kHeaderBytes, sector)) {
     return Stop(Outcome::kDamaged, reason);

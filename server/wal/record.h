@@ -9,6 +9,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -30,6 +32,11 @@ struct Record {
 
 // Appends one frame to out. crc is the running checksum before it, and after it on return.
 void AppendRecord(std::string& out, RecordType type, std::string_view data, std::uint32_t& crc);
+
+// Completes the record at `offset` if all it lacks is one bit in a last sector that reads as zeros;
+// see FORMAT.md. crc: the checksum before the record. Returns the offset of the changed byte.
+std::optional<std::uint64_t> RestoreLostBit(std::span<char> segment, std::uint64_t offset,
+                                            std::uint32_t crc);
 
 class FrameCursor {
  public:

@@ -53,7 +53,9 @@ void ReadFrom(io::Disk& disk, const SnapshotMark& start) {
   const std::string before = *io::ReadFile(disk, contents->torn->path);
   CHECK(RepairTail(disk, *contents->torn).ok());
   const std::string after = *io::ReadFile(disk, contents->torn->path);
-  CHECK(after == before.substr(0, contents->torn->offset));
+  const std::string& restored = contents->torn->restored;
+  CHECK(restored.size() <= 8);
+  CHECK(after == before.substr(0, contents->torn->offset - restored.size()) + restored);
   const auto repaired = Replay(disk, kDirectory, start);
   CHECK(repaired.ok() && !repaired->torn);
   CHECK(repaired->entries == contents->entries && repaired->hard_state == contents->hard_state);

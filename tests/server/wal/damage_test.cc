@@ -189,6 +189,41 @@ TEST_F(WalDamageTest, ALostSectorInTheMiddleOfAWriteIsATornTail) {
   EXPECT_LT(contents->entries.size(), whole_.entries.size());
 }
 
+// A lost sector that held one set bit cannot be told from a flipped bit in an acknowledged record.
+TEST_F(WalDamageTest, ARecordThatLostOnlyItsLastBitIsCompleted) {
+  std::size_t completed = 0;
+  for (std::size_t size = 380; size < 440; ++size) {
+    SCOPED_TRACE(size);
+    writer_.reset();
+    ASSERT_TRUE(io::RemoveTree(disk_, kDirectory).ok());
+    Create();
+    const std::vector written = {MakeEntry(1, 1, std::string(size, 'x') + "\x01"),
+                                 MakeEntry(2, 1, std::string(900, 'y'))};
+    writer_->Append(written, nullptr);
+    ASSERT_TRUE(writer_->Sync().ok());
+    writer_.reset();
+    path_ = Path(0, 0);
+    bytes_ = Bytes(path_);
+    const std::size_t last_byte = bytes_.rfind("xxxx\x01") + 4;
+    if (last_byte == 512) ++completed;
+    // Later sectors have reached the disk, or have not.
+    for (const std::size_t lost : {std::size_t{512}, bytes_.size() - 512}) {
+      Put(std::string(bytes_).replace(512, lost, lost, '\0'));
+      const std::size_t kept = last_byte <= 512 ? 1 : 0;
+      const Contents opened = Reopen();
+      ASSERT_EQ(opened.entries.size(), kept);
+      EXPECT_TRUE(IsPrefix(opened.entries, written));
+      writer_->Append(std::span(written).subspan(kept), nullptr);
+      ASSERT_TRUE(writer_->Sync().ok());
+      writer_.reset();
+      const auto after = Read();
+      ASSERT_TRUE(after.ok()) << after.error().message;
+      EXPECT_EQ(after->entries, written);
+    }
+  }
+  EXPECT_GT(completed, 0U);
+}
+
 TEST_F(WalDamageTest, OnlyTheLastSegmentMayBeTorn) {
   Create({4096, 4096});
   for (std::uint64_t index = 1; index <= 20; ++index) {

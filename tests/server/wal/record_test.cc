@@ -61,6 +61,24 @@ TEST(WalRecordTest, ALengthIsBoundedByTheFileBeforeAnythingIsTaken) {
   }
 }
 
+TEST(WalRecordTest, ABitIsRestoredOnlyWhereTheChecksumLeavesNoChoice) {
+  for (const char filler : {'x', '\0'}) {
+    for (std::size_t size = 1000; size < 1020; ++size) {
+      std::string written;
+      std::uint32_t crc = 0;
+      AppendRecord(written, RecordType::kEntry,
+                   std::string(size - 8, filler) + std::string(8, '\0') + "@", crc);
+      const std::size_t last_byte = written.rfind('@');
+      std::string torn = written;
+      torn[last_byte] = '\0';
+      const bool is_certain = filler == 'x' && last_byte >= 1024 && last_byte < 1028;
+      std::string restored = torn;
+      EXPECT_EQ(RestoreLostBit(restored, 0, 0).has_value(), is_certain) << last_byte;
+      EXPECT_EQ(restored, is_certain ? written : torn) << last_byte;
+    }
+  }
+}
+
 TEST(WalSegmentTest, NamesAreTwoNumbersOfSixteenDigits) {
   EXPECT_EQ(ToFileName({0, LogIndex{0}}), "0000000000000000-0000000000000000.wal");
   EXPECT_EQ(ToFileName({10, LogIndex{0xabc}}), "000000000000000a-0000000000000abc.wal");
