@@ -13,7 +13,7 @@
 #   --slow         the tests that take hours: sanitizers, all mutants, etcd's test suite, upgrades and long runs.
 #                  --list shows the parts. PART is the name of one, or of a group such as "e2e".
 #   --slow release what a release must pass, in about 90 minutes once built: the upgrade from the previous release and
-#                  the rollback, the test suites of etcd and Kubernetes, and the thread and address sanitizers
+#                  the rollback, the oldest Kubernetes, the test suites of etcd and Kubernetes, and the sanitizers
 #
 # Needs root on Debian 12 or 13, Go 1.26 or newer, and Node.js. The last line of the output is the summary. The log is
 # build/release/tests.log; each slow part has its own in build/release/slow. See also tests/README.md.

@@ -67,6 +67,14 @@ void CheckConfig(Check& check, const ConfigSpec& config) {
       "number such as \"10000\"; \"0\" keeps all history");
 }
 
+void CheckQuotas(Check& check, const QuotasSpec& quotas) {
+  for (std::size_t i = 0; i < quotas.prefixes.size(); ++i) {
+    const std::int64_t limit = quotas.prefixes[i].limit.Units().value_or(0);
+    check.That(limit == 0 || limit >= 1000, Check::Item("spec.quotas.prefixes", i) + ".limit",
+               "a limit in quotas.prefixes must be 0, or at least 1k; write megabytes as 400M");
+  }
+}
+
 void CheckResources(Check& check, const ClusterSpec& spec) {
   const auto requests = RequestsOf(spec);
   const auto& limits = spec.resources.limits;
@@ -195,6 +203,7 @@ std::vector<Violation> Validate(const EtcdCluster& cluster) {
   CheckImage(check, spec.image);
   CheckStorage(check, spec);
   CheckConfig(check, spec.config);
+  if (spec.quotas) CheckQuotas(check, *spec.quotas);
   check.Add(ExtraArgsOf(spec).refused);
   CheckResources(check, spec);
   CheckPods(check, spec);

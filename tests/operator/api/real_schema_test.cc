@@ -121,6 +121,17 @@ TEST_F(RealSchemaTest, AnEarlierSpecIsAcceptedIfTheOperatorKeepsWhatItCannotUndo
   EXPECT_EQ(Change(name, {{"pod", {{"labels", {{"app.kubernetes.io/part-of", "shop"}}}}}}), "");
 }
 
+TEST_F(RealSchemaTest, APrefixQuotaWithAMistypedUnitIsRefused) {
+  const auto create = [](const Json& limit) {
+    const Json prefix = {{"prefix", "/a/"}, {"limit", limit}};
+    return Create({{"version", "0.4.0"}, {"quotas", {{"prefixes", Json::array({prefix})}}}});
+  };
+  for (const Json& limit : Json::array({0, "0", 1000, "1000", "1k", "400M", "1.5Gi", "1e9"}))
+    EXPECT_EQ(create(limit), "") << limit;
+  for (const Json& limit : Json::array({400, "400", "400m", "0.5", -1}))
+    EXPECT_THAT(create(limit), HasSubstr("write megabytes as 400M")) << limit;
+}
+
 TEST_F(RealSchemaTest, AnyVersionAndStorageAreAcceptedBeforeBootstrap) {
   const Json cluster = Cluster({{"version", "3.6.14"}});
   ASSERT_TRUE(client_->Create(resources::kEtcdClusters, cluster).ok());

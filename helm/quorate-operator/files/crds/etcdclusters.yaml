@@ -619,9 +619,13 @@ spec:
                             pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                             maxLength: 32
                             x-kubernetes-validations:
+                              # Kubernetes 1.30 ignores maxLength here, so only operations of constant cost fit its
+                              # budget. That excludes quantity(), endsWith() and == between types.
                               - rule: >-
-                                  quantity(string(self)).compareTo(quantity('0')) == 0
-                                  || quantity(string(self)).compareTo(quantity('1k')) >= 0
+                                  type(self) in [int] ? self == 0 || self >= 1000
+                                  : self.charAt(size(self) - 1) in ['k', 'M', 'G', 'T', 'P', 'E', 'i']
+                                  || self.charAt(size(self) - 1) != 'm'
+                                  && (double(self) == 0.0 || double(self) >= 1000.0)
                                 message: a limit in quotas.prefixes must be 0, or at least 1k; write megabytes as 400M
                 resources:
                   title: ResourcesSpec
