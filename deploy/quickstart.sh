@@ -193,13 +193,13 @@ wait_for_cluster() {
 
 # A key written and read back in one member's pod, where etcdctl finds the cluster's certificates by itself.
 write_and_read() {
-  local cluster=$1 pod value answer
+  local cluster=$1 pod value answer timeouts=(--dial-timeout=20s --command-timeout=30s)
   pod=$("$KUBECTL" get pods -l "quorate.dev/cluster=$cluster,app.kubernetes.io/component=member" \
     --field-selector=status.phase=Running -o jsonpath='{.items[0].metadata.name}')
   value="written $(date -u +%FT%TZ)"
-  "$KUBECTL" exec "$pod" -- etcdctl put quickstart/hello "$value" >/dev/null ||
+  "$KUBECTL" exec "$pod" -- etcdctl put "${timeouts[@]}" quickstart/hello "$value" >/dev/null ||
     die "the key could not be written; see: kubectl describe etcdcluster $cluster"
-  answer=$("$KUBECTL" exec "$pod" -- etcdctl get quickstart/hello --print-value-only)
+  answer=$("$KUBECTL" exec "$pod" -- etcdctl get "${timeouts[@]}" quickstart/hello --print-value-only)
   [ "$answer" = "$value" ] || die "read back '$answer' instead of '$value'"
   say "put quickstart/hello; get quickstart/hello: $answer"
 }

@@ -37,7 +37,7 @@ spec:
   containers:
     - name: list
       image: quorate.invalid/quorate:0.4.0
-      command: [etcdctl, get, --prefix, --keys-only, /orders/]
+      command: [etcdctl, get, --prefix, --keys-only, /orders/, --dial-timeout=20s, --command-timeout=30s]
       env:
         - name: ETCDCTL_ENDPOINTS
           valueFrom: {secretKeyRef: {name: orders-connection, key: endpoints}}

@@ -68,7 +68,13 @@ load_program() {
 }
 
 secret_value() { look "secrets/$1" ".data[\"$2\"] // \"\" | @base64d"; }  # secret_value NAME KEY
-quorate() { PATH=$QUORATE_BIN:$PATH "$PARTS/kubectl" quorate -n "$NS" "$@"; }  # the kubectl plugin
+
+# The pods of all tests share a fraction of the machine, so a login's bcrypt can exceed etcdctl's default timeouts.
+ETCDCTL_TIMEOUTS=(--command-timeout=60s --dial-timeout=20s)
+quorate() {  # the kubectl plugin
+  [ "$1" != etcdctl ] || set -- "$@" "${ETCDCTL_TIMEOUTS[@]}"
+  PATH=$QUORATE_BIN:$PATH "$PARTS/kubectl" quorate -n "$NS" "$@"
+}
 
 # --- clusters ---
 
@@ -118,7 +124,7 @@ certificates() {
 }
 # etcdctl as that application. The certificates do not name pods' addresses, so only the Service is verified.
 ectl_at() {  # ectl_at CLUSTER URLS ARGUMENT...
-  local folder words=(--endpoints="$2" --command-timeout=60s --dial-timeout=20s)
+  local folder words=(--endpoints="$2" "${ETCDCTL_TIMEOUTS[@]}")
   folder=$(certificates "$1")
   [ ! -e "$folder/tls.key" ] || words+=(--cacert="$folder/ca.crt" --cert="$folder/tls.crt" --key="$folder/tls.key")
   shift 2

@@ -29,7 +29,7 @@ tell "CA rotation in three phases; certificates that were read before a phase st
 # still_served PASS: the certificates of the previous phase and the new ones both work.
 still_served() {
   "$PARTS/etcdctl" --endpoints="$url" --cacert="$LOGS/before/ca.crt" --cert="$LOGS/before/tls.crt" \
-    --key="$LOGS/before/tls.key" --command-timeout=10s get from >/dev/null || fail "phase $1: the previous files are refused"
+    --key="$LOGS/before/tls.key" "${ETCDCTL_TIMEOUTS[@]}" get from >/dev/null || fail "phase $1: the previous files are refused"
   ectl c get from >/dev/null || fail "phase $1: the new files are refused"
   keep_files
 }
