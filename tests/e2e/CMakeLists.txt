@@ -90,6 +90,10 @@ add_test(NAME e2e.helm_verbs_long COMMAND bash -c "QUORATE_SEED=$RANDOM QUORATE_
 set_tests_properties(e2e.helm_verbs_long PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
   ENVIRONMENT "${case_environment}")
 
+# The checks that the cases share can fail. This needs no Kubernetes.
+add_test(NAME e2e_checks.controls COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/controls.sh)
+set_tests_properties(e2e_checks.controls PROPERTIES LABELS conformance TIMEOUT 600 ENVIRONMENT "${case_environment}")
+
 # What is derived from crds/ and the chart is up to date.
 add_test(NAME deploy.manifests_are_in_sync COMMAND ${PROJECT_SOURCE_DIR}/deploy/sync.sh --check)
 set_tests_properties(deploy.manifests_are_in_sync PROPERTIES LABELS unit TIMEOUT 30)

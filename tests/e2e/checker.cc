@@ -6,7 +6,8 @@
 // was acknowledged before; a read that fails, or answers anything but what was written, is a
 // failure. SIGTERM or SIGINT ends the writing; then every acknowledged key is read once more. The
 // report is one JSON object; the exit code is 0 when nothing was lost and no read failed. FILE.live
-// is rewritten every half second while it runs: the same counts so far.
+// is rewritten every half second while it runs: the same counts so far. longest_gap_ms is the
+// longest time without an acknowledgement, including an outage that has not ended.
 //
 // A put without an answer may or may not have happened: it is counted, and no claim is made about
 // it.
@@ -58,12 +59,19 @@ struct Tally {
   std::int64_t NowMs() const {
     return std::chrono::duration_cast<milliseconds>(Clock::now() - start).count();
   }
+  void RecordGap(std::int64_t gap_ms) {
+    std::int64_t longest = longest_gap_ms.load();
+    while (gap_ms > longest && !longest_gap_ms.compare_exchange_weak(longest, gap_ms)) {
+    }
+  }
+  void RecordOpenGap() {
+    const std::int64_t now = NowMs();
+    // After the request to stop, nothing is acknowledged because nothing is written.
+    if (!stop_requested) RecordGap(now - last_ack_ms);
+  }
   void Acknowledge() {
     const std::int64_t now = NowMs();
-    const std::int64_t gap = now - last_ack_ms.exchange(now);
-    std::int64_t longest = longest_gap_ms.load();
-    while (gap > longest && !longest_gap_ms.compare_exchange_weak(longest, gap)) {
-    }
+    RecordGap(now - last_ack_ms.exchange(now));
     ++acknowledged;
   }
 };
@@ -169,15 +177,13 @@ class Writer {
 };
 
 void WriteReport(const std::string& path, const Tally& tally) {
-  const std::string text =
-      "{\"acknowledged\":" + std::to_string(tally.acknowledged) +
-      ",\"unanswered\":" + std::to_string(tally.unanswered) +
-      ",\"reads\":" + std::to_string(tally.reads) +
-      ",\"failed_reads\":" + std::to_string(tally.failed_reads) +
-      ",\"lost\":" + std::to_string(tally.lost) +
-      ",\"longest_gap_ms\":" + std::to_string(tally.longest_gap_ms) +
-      ",\"since_last_ack_ms\":" + std::to_string(tally.NowMs() - tally.last_ack_ms) +
-      ",\"seconds\":" + std::to_string(tally.NowMs() / 1000) + "}\n";
+  const std::string text = "{\"acknowledged\":" + std::to_string(tally.acknowledged) +
+                           ",\"unanswered\":" + std::to_string(tally.unanswered) +
+                           ",\"reads\":" + std::to_string(tally.reads) +
+                           ",\"failed_reads\":" + std::to_string(tally.failed_reads) +
+                           ",\"lost\":" + std::to_string(tally.lost) +
+                           ",\"longest_gap_ms\":" + std::to_string(tally.longest_gap_ms) +
+                           ",\"seconds\":" + std::to_string(tally.NowMs() / 1000) + "}\n";
   const std::string fresh = path + ".new";
   std::ofstream(fresh) << text;
   std::rename(fresh.c_str(), path.c_str());
@@ -202,8 +208,10 @@ int Run(const Settings& settings) {
   }
   std::atomic<bool> writing = true;
   std::thread reporter([&] {
-    for (; writing; std::this_thread::sleep_for(milliseconds(500)))
+    for (; writing; std::this_thread::sleep_for(milliseconds(500))) {
+      tally.RecordOpenGap();
       WriteReport(settings.report + ".live", tally);
+    }
   });
   ForEach(writers, [](Writer& writer) { writer.WriteUntilStopped(); });
   writing = false;

@@ -37,12 +37,16 @@ damage() {
   kill_container "$1"
 }
 
+no_claims_of() {  # no_claims_of POD...
+  local pod
+  for pod in "$@"; do not_found object "persistentvolumeclaims/$pod-data" || return 1; done
+}
+
 # destroy POD...: deletes these pods and their PVCs, all at once.
 destroy() {
   # shellcheck disable=SC2046  # one word for each PVC
   kn delete pvc $(printf '%s-data ' "$@") --wait=false >/dev/null
   kn delete pod "$@" --grace-period=0 --force >/dev/null 2>&1
-  no_claims_of() { ! kn get pvc -o name | grep -xFf <(printf 'persistentvolumeclaim/%s-data\n' "$@") >/dev/null; }
   wait_for "$# volumes are gone" 60 no_claims_of "$@"
 }
 
@@ -63,9 +67,9 @@ start_clock() {
     sleep 0.2
   done &
   CLOCK_PID=$!
-  ticks() { [ "$(wc -l <"$CLOCK")" -ge "$1" ]; }
   wait_for "the timestamped writes have started" 20 ticks 5
 }
+ticks() { [ "$(wc -l <"$CLOCK")" -ge "$1" ]; }
 stop_clock() { [ -z "${CLOCK_PID:-}" ] || kill "$CLOCK_PID" 2>/dev/null || true; }
 
 # report_loss CLUSTER: prints the downtime and the acknowledged writes that were lost. Sets LOST_MS.

@@ -2,6 +2,9 @@
 #
 # A test runs in its own namespace ($NS). The expect_* functions fail it immediately and print the actual value;
 # wait_for polls until a command succeeds. Nothing sleeps for a guess.
+#
+# A command that could not run proves nothing, so do not negate one: use lacks, differs, not_found or refuses.
+# Every check that tests share has a control in controls.sh, in which it fails.
 
 # kubectl caches discovery by address, and the local clusters reuse addresses.
 K() { "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" --cache-dir "${KUBECONFIG%/*}/kubectl-cache" "$@"; }
@@ -59,6 +62,28 @@ refuses() {
   shift 2
   if text=$("$@" 2>&1); then fail "$what was allowed"; fi
   expect_match "$what" "$pattern" "$text"
+}
+
+# lacks PATTERN COMMAND...: the command succeeds, and no whole line of its output matches.
+lacks() {
+  local output
+  [ -n "$1" ] && output=$("${@:2}") && [ "$(grep -cxE -- "$1" <<<"$output")" = 0 ]
+}
+
+# differs OLD COMMAND...: the command succeeds, and prints another value. Neither value may be missing.
+differs() {
+  local output
+  output=$("${@:2}") && [[ ${1:-null} != null && ${output:-null} != null && $output != "$1" ]]
+}
+
+# not_found object|ask ARGUMENT: the API server says that the object does not exist.
+not_found() { [[ $("$@" 2>&1 >/dev/null) == *": HTTP/1.0 404 "* ]]; }
+
+# drops_request URL: the server accepts the connection, and ends it without an HTTP response.
+drops_request() {
+  local status=0
+  curl -s --insecure --max-time 60 "$1" || status=$?
+  [[ $status =~ ^(1|16|35|52|55|56)$ ]]  # curl's errors of HTTP, TLS, sending and receiving
 }
 
 # load_program NAME: loads a program of parts.sh into the nodes, as the image quorate.dev/test-NAME:1.
@@ -138,13 +163,22 @@ live_members() { ectl "$1" member list -w json --hex | jq -r '.members[] | "\(.n
 member_id() { live_members "$1" | awk -v name="$2" '$1 == name {print $2}'; }
 cluster_id() { ectl "$1" member list -w json --hex | jq -r .header.cluster_id; }
 
-# HashKV of every member at one revision: one line when all agree.
-hashes() {
-  local revision
-  revision=$(ectl "$1" get / -w json | jq .header.revision)
-  ectl_all "$1" endpoint hashkv --rev "$revision" -w json | jq -r '.[].HashKV.hash' | sort -u
+# member_removed CLUSTER ID: the cluster returns its member list, and that member is not in it.
+member_removed() { [ -n "$2" ] && lacks ".* $2" live_members "$1"; }
+
+# members_agree CLUSTER: the pods are exactly the listed members, and each returns the same HashKV at the current revision.
+members_agree() {
+  local names pods pod urls=() revision
+  names=$(live_members "$1" | cut -d' ' -f1 | sort) || return 1
+  # etcdctl would wait its whole timeout for a pod that is terminating or has no address yet.
+  pods=$(look "pods?labelSelector=$(members_of "$1")" \
+    '.items[] | select(.status.podIP and .metadata.deletionTimestamp == null) | .metadata.name' | sort) || return 1
+  [ "$pods" = "$names" ] || return 1
+  for pod in $pods; do urls+=("$(pod_url "$pod")"); done
+  revision=$(ectl "$1" get / -w json | jq -e .header.revision) || return 1
+  ectl_at "$1" "$(IFS=,; printf '%s' "${urls[*]}")" --insecure-skip-tls-verify endpoint hashkv --rev "$revision" -w json |
+    jq -e --argjson count ${#urls[@]} '[.[].HashKV.hash | numbers] | length == $count and (unique | length) == 1'
 }
-members_agree() { [ "$(hashes "$1" | wc -l)" = 1 ]; }
 
 # --- the writer that checks ---
 
@@ -160,14 +194,25 @@ start_writer() {
 writer_value() { jq ".$1" "$WRITER_REPORT.live"; }
 writer_has() { [ "$(writer_value acknowledged)" -ge "$1" ]; }
 
-# stop_writer: all that was acknowledged is read back; a loss or a failed read fails the test.
+# stop_writer: writes must still succeed. Then all that was acknowledged is read back; a loss or a failed read fails the test.
 stop_writer() {
   local status=0
+  rm -f "$WRITER_REPORT.live"  # its count is up to half a second old
+  wait_for "the writer reports" 20 writer_has 1 >/dev/null
+  wait_for "writes still succeed" 20 writer_has $(($(writer_value acknowledged) + 10))
   kill "$WRITER_PID"
   wait "$WRITER_PID" || status=$?
   WRITER_PID=""
   tell "writer: $(cat "$WRITER_REPORT")"
   [ "$status" = 0 ] || { head -5 "$LOGS"/writer-*.err >&2; fail "an acknowledged write was lost or a read failed (above)"; }
+}
+
+# expect_no_outage: the writer, running or stopped, has never waited longer than an election takes on a busy machine.
+GAP_MS_MAX=3000
+expect_no_outage() {
+  local gap
+  gap=$(jq -e .longest_gap_ms "$WRITER_REPORT${WRITER_PID:+.live}") || fail "the writer has no report"
+  ((gap <= GAP_MS_MAX)) || fail "no write was acknowledged for $gap ms; $GAP_MS_MAX are allowed"
 }
 
 # kill_container POD [NAMESPACE]: SIGKILL to its program, with no word to Kubernetes.

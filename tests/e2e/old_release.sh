@@ -2,7 +2,6 @@
 # Sourced by the upgrade tests, after s3.sh.
 HELM=$PARTS/helm
 REPOSITORY=quorate.dev/quorate  # of the old images; it stands for the user's registry
-GAP_MS_MAX=3000  # enough for a leader election on a busy machine
 
 # release_tree COMMIT: prints the directory that holds this commit's files.
 release_tree() {

@@ -67,7 +67,7 @@ s3() {
 
 # s3_keys: every key in the bucket, sorted.
 s3_keys() { s3 GET "/$BUCKET?list-type=2" | { grep -o '<Key>[^<]*</Key>' || true; } | sed 's/<[^>]*>//g' | sort; }
-backups_stored() { s3_keys | grep -c '/manifest.json$' || true; }
+backups_stored() { s3_keys | { grep -c '/manifest.json$' || true; }; }
 
 # apply_store NAME [SECRET]
 apply_store() {

@@ -8,7 +8,7 @@
 phase_is() { [ "$(look "$1" .status.phase)" = "$2" ]; }
 value_of() { ectl "$1" get "$2" --print-value-only; }
 archive_reaches() {  # archive_reaches CLUSTER TIME
-  [[ $(curl -sS --max-time 3 "http://$(look "pods/$1-archive" .status.podIP):2381/status" | jq -r .completeUntil) > $2 ]]
+  [[ $(curl -sS --max-time 3 "http://$(look "pods/$1-archive" .status.podIP):2381/status" | jq -r '.completeUntil // empty') > $2 ]]
 }
 # restore_manifest NAME SOURCE: an EtcdRestore of the cluster "one", approved by the cluster's name.
 restore_manifest() {
@@ -111,7 +111,7 @@ change_operator() {
   wait_for "the archive continues" 120 archive_reaches one "$(date -u +%FT%TZ)"
   nothing_changed
   diff "$LOGS/finished.txt" <(finished) >&2 || fail "an object that had finished has changed (above)"
-  (($(writer_value longest_gap_ms) <= GAP_MS_MAX)) || fail "no write was acknowledged for $(writer_value longest_gap_ms) ms"
+  expect_no_outage
   stop_writer
 }
 

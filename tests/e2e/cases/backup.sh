@@ -37,9 +37,9 @@ expect_match "the reason" 'connect|refused|unreachable|timed out|timeout' "$(bac
 tell "it says: $(backup_says during-outage)"
 kn scale deployment minio --replicas=1 >/dev/null
 wait_for "MinIO is back" 60 rolled_out deployments/minio
-last=$(s3_keys | grep '/manifest.json$')
-recovered() { [ "$(s3_keys | grep '/manifest.json$')" != "$last" ]; }
-wait_for "the schedule recovers by itself" 130 recovered
+stored_manifests() { s3_keys | grep '/manifest.json$'; }
+last=$(stored_manifests)
+wait_for "the schedule recovers by itself" 130 differs "$last" stored_manifests
 kn patch etcdbackupschedule every-minute --type=merge -p '{"spec":{"suspend":true}}' >/dev/null
 
 tell "--- wrong credentials"
@@ -67,7 +67,7 @@ wait_for "the re-created EtcdBackup is complete" 20 backup_is final Completed
 expect_equal "its revision" "$revision" "$(kn get etcdbackup final -o jsonpath='{.status.revision}')"
 apply_cluster restored 3 '{"bootstrap": {"restore": {"backupRef": {"name": "final"}}}}'
 wait_ready restored 3 180
-[ "$(cluster_id restored)" != "$(cluster_id c)" ] || fail "the new cluster has the old one's id"
+differs "$(cluster_id c)" cluster_id restored || fail "the new cluster has the old one's id"
 expect_equal "a key as it was" "value 1" "$(ectl restored get data/1 --print-value-only)"
 # Everything about each key, its revisions too. The cluster itself goes on beyond them, so that no client waits for a
 # revision that means something else here.

@@ -22,7 +22,5 @@ tell "--- the spec is corrected"
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$VERSION\"}}" >/dev/null
 wait_ready c 3 30
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-tell "longest time without an acknowledged write: $gap ms"
-((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
+expect_no_outage
 wait_for "all members hold the same data" 20 members_agree c

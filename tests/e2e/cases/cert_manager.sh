@@ -82,12 +82,12 @@ for name in shared-issued-server own-issued-{server,peer,operator}; do
   # As `cmctl renew` does.
   kn patch certificate "$name" --subresource=status --type=json -p '[{"op": "add", "path": "/status/conditions/-",
     "value": {"type": "Issuing", "status": "True", "reason": "ManuallyTriggered", "message": "test"}}]' >/dev/null
-  is_renewed() { [ "$(issued "$name")" != "$before" ]; }
-  wait_for "cert-manager has renewed $name" 30 is_renewed
+  wait_for "cert-manager has renewed $name" 30 differs "$before" issued "$name"
 done
 presents() {  # presents CLUSTER LEAF PORT
-  local pod
-  for pod in $(member_pods "$1"); do [ "$(served "$pod" "$3")" = "$(issued "$1-issued-$2")" ] || return 1; done
+  local pod pods expected
+  pods=$(member_pods "$1" | grep .) && expected=$(issued "$1-issued-$2") || return 1
+  for pod in $pods; do [ "$(served "$pod" "$3")" = "$expected" ] || return 1; done
 }
 wait_for "the members of shared present the new certificate" 180 presents shared server 2379
 wait_for "the members of own present the new certificate" 180 presents own server 2379

@@ -6,8 +6,8 @@ start_writer c
 tell "clients without a certificate are rejected"
 url=$(service_url c)
 expect_match "address" '^https://' "$url"
-if curl -sk --max-time 5 "$url/version"; then fail "a client without a certificate was served"; fi
-if curl -s --max-time 5 "${url/https/http}/version"; then fail "a client without TLS was served"; fi
+drops_request "$url/version" || fail "a client without a certificate was not rejected"
+drops_request "${url/https/http}/version" || fail "a client without TLS was not rejected"
 
 tell "an application needs the Secret and nothing else"
 image=$(kn get pod "$(member_pods c | head -1)" -o jsonpath='{.spec.containers[0].image}')

@@ -11,7 +11,7 @@ all_at() {
 
 tell "enable: members first accept both protocols, then use TLS between peers"
 start_writer c
-if kn get secret c-connection >/dev/null 2>&1; then fail "the connection Secret exists before the members accept TLS"; fi
+not_found object secrets/c-connection || fail "the connection Secret exists before the members accept TLS"
 encrypt '{"mode": "SelfSigned"}'
 wait_for "every member accepts TLS and plaintext" 300 phase PreferTLS
 wait_for "the members' URLs use https" 60 all_at https
@@ -27,7 +27,7 @@ encrypt '{"plaintextClients": "Refuse"}'
 wait_for "members accept only TLS" 60 phase TLS
 wait_ready c 3
 url=$(service_url c)
-if curl -s --max-time 5 "${url/https/http}/version"; then fail "a client without TLS was served"; fi
+drops_request "${url/https/http}/version" || fail "a client without TLS was not rejected"
 
 tell "disable: the same steps in reverse"
 encrypt '{"mode": "None", "plaintextClients": "WhileUsed"}'

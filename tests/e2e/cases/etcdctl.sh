@@ -23,7 +23,7 @@ tell "lease"
 lease=$(ectl c lease grant 3 | awk '{print $2}')
 ectl c put leased x --lease="$lease" >/dev/null
 expect_match "timetolive" 'granted with TTL\(3s\)' "$(ectl c lease timetolive "$lease")"
-lease_expired() { [ -z "$(ectl c get leased)" ]; }
+lease_expired() { lacks leased ectl c get leased; }
 wait_for "the key goes with its lease" 15 lease_expired
 
 tell "members and endpoints"

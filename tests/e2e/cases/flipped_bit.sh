@@ -44,14 +44,15 @@ wait_for "a read meets the flipped bit" 10 flip_and_read
 
 replaced() { local members; members=$(live_members c) && [[ $members != *" $damaged"* ]]; }
 wait_for "the damaged member is removed" 120 replaced
-pod_gone() { ! member_pods c | grep -x "$leader"; }
+pod_gone() { lacks "$leader" member_pods c; }
 wait_for "its pod is deleted" 60 pod_gone
 wait_ready c 3
 expect_match "the reason for the replacement" 'exit code 11' "$(look events '.items[].message')"
 expect_equal "the containers of the other members" "$untouched" "$(containers)"
 wait_for "all members hold the same data" 20 members_agree c
 expect_equal "pods" 3 "$(member_pods c | wc -l)"
-for pod in $(member_pods c); do
+pods=$(member_pods c)
+for pod in $pods; do
   read_at "$pod" | cmp - "$LOGS/expected.txt" || fail "$pod does not have every key"
 done
 expect_nothing "alarms" ectl c alarm list

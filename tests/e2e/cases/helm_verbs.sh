@@ -69,7 +69,7 @@ reinstall() {
 
 has_written() { (($(wc -l <"$LOGS/acknowledged") > $1)); }
 guest_reads() { GUEST_PASSWORD=$(secret_value c-guest-connection password) && as "guest:$GUEST_PASSWORD" get /app/0; }
-guest_is_revoked() { ! object etcdusers/c-guest && [[ $(as "guest:$GUEST_PASSWORD" get /app/0 2>&1) == *"authentication failed"* ]]; }
+guest_is_revoked() { not_found object etcdusers/c-guest && [[ $(as "guest:$GUEST_PASSWORD" get /app/0 2>&1) == *"authentication failed"* ]]; }
 is_settled() {
   is_ready c 1 && [ "$(condition c Progressing)" != True ] &&
     [ "$(look "persistentvolumeclaims/$(member_pods c)-data" '"\(.status.capacity.storage) \(.metadata.labels.team)"')" = "${LARGEST}Gi ${VALUES[team]}" ]

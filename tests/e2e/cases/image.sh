@@ -21,7 +21,7 @@ spec:
 YAML
 wait_for "it runs" 30 kn wait --for=condition=Ready pod/look --timeout=1s
 expect_equal "user" 65532 "$(kn exec look -- id -u)"
-if kn exec look -- touch /usr/local/bin/x 2>/dev/null; then fail "the root file system can be written"; fi
+refuses "a write to the root file system" 'read-only file system|permission denied' kn exec look -- sh -c ': >/usr/local/bin/x'
 for program in etcd quorate-server quorate-operator; do
   expect_match "$program --version" '[0-9]+\.[0-9]+\.[0-9]+' "$(kn exec look -- $program --version 2>&1)"
 done

@@ -29,7 +29,7 @@ tell "the backup took $((SECONDS - begin)) s: $(kn get etcdbackup full -o jsonpa
 while :; do head -c 65536 /dev/urandom | put "load/$RANDOM" 2>/dev/null || sleep 0.2; done &
 LOAD=$!
 start_clock orders
-archive_reaches() { [[ $(curl -sS --max-time 3 "http://$(kn get pod orders-archive -o jsonpath='{.status.podIP}'):2381/status" | jq -r .completeUntil) > $1 ]]; }
+archive_reaches() { [[ $(curl -sS --max-time 3 "http://$(kn get pod orders-archive -o jsonpath='{.status.podIP}'):2381/status" | jq -r '.completeUntil // empty') > $1 ]]; }
 wait_for "the archive continues from the backup" 300 archive_reaches "$(date -u +%FT%TZ)"
 keys=$(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count" : //p')
 # shellcheck disable=SC2046  # one word for each pod

@@ -68,7 +68,7 @@ wait_for "the claim has 2Gi" 20 grown
 tell "a node is lost, and returns"
 lost=$(kn get pod etcd-0 -o jsonpath='{.spec.nodeName}')
 "$CLUSTER" stop-node "${lost#node}" --name "$OWN"
-node_lost() { [ "$(ask "api/v1/nodes/$lost" | jq -r '.status.conditions[] | select(.type == "Ready") | .status')" != True ]; }
+node_lost() { ask "api/v1/nodes/$lost" | jq -e 'any(.status.conditions[]; .type == "Ready" and .status != "True")'; }
 wait_for "Kubernetes notices" 90 node_lost
 "$CLUSTER" start-node "${lost#node}" --name "$OWN"
 wait_for "three real etcd again" 120 rolled_out statefulsets/etcd
@@ -77,5 +77,5 @@ expect_equal "the key" value "$("$PARTS/etcdctl" --endpoints="$url" --command-ti
 tell "volumes go with their claims"
 kn delete statefulset etcd --timeout=30s >/dev/null
 kn delete pvc --all --timeout=30s >/dev/null
-no_volumes() { ! ask api/v1/persistentvolumes | jq -r '.items[].spec.claimRef.namespace' | grep -x "$NS" >/dev/null; }
+no_volumes() { ask api/v1/persistentvolumes | jq -e --arg ns "$NS" 'all(.items[]; .spec.claimRef.namespace != $ns)'; }
 wait_for "no volume is left" 30 no_volumes

@@ -38,7 +38,7 @@ tell "--- the cluster is backed up and repaired"
 quorate backup c --timeout 5m
 victim=$(status_of c '[.status.members[] | select(.role == "Follower")][0].name')
 kn delete "pvc/$victim-data" "pod/$victim" --wait=false >/dev/null
-is_gone() { ! status_of c '.status.members[].name' | grep -x "$victim"; }
+is_gone() { lacks "$victim" status_of c '.status.members[].name'; }
 wait_for "$victim is replaced" 120 is_gone
 wait_ready c 3 120
 ectl c --user app:app-password put /app/key after >/dev/null

@@ -57,7 +57,7 @@ ectl c put greeting "after the backup" >/dev/null
 tell "--- restore into a new cluster"
 apply_cluster restored 3 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\": \"$backup\"}}}}"
 wait_ready restored 3 180
-[ "$(cluster_id restored)" != "$id" ] || fail "the restored cluster has the ID of the original"
+differs "$id" cluster_id restored || fail "the restored cluster has the ID of the original"
 expect_equal "restored value" "before the backup" "$(ectl restored get greeting --print-value-only)"
 # While clients write, the snapshot can be slightly newer than the revision that the backup reports.
 contained=$(ectl restored get "" --from-key -w json | jq '[.kvs[].mod_revision] | max')

@@ -102,7 +102,7 @@ done
 kn create -f "$LOGS/saved.json" >/dev/null
 wait_ready shop 1
 wait_for "the user is ready" 60 user_is_ready
-[ "$(status_of shop .metadata.uid)" != "$uid" ] || fail "the EtcdCluster still has its old UID"
+differs "$uid" status_of shop .metadata.uid || fail "the EtcdCluster still has its old UID"
 expect_equal "the member" "$member" "$(member_pods shop)"
 expect_equal "the CA and the passwords" "$credentials_before" "$(credentials)"
 # This test connects by IP address. A pod that has started before the new certificate gets it with the kubelet's next sync.

@@ -80,10 +80,10 @@ uid=$(look "pods/${member#*/}" .metadata.uid)
 address=$(look services/c-client .spec.clusterIP)
 folder=$(certificates c)
 by_name() {
-  curl -sS --fail --max-time 5 --resolve "etcd.example.com:2379:$address" --cacert "$folder/ca.crt" --cert "$folder/tls.crt" \
+  curl -sS --fail --max-time 30 --resolve "etcd.example.com:2379:$address" --cacert "$folder/ca.crt" --cert "$folder/tls.crt" \
     --key "$folder/tls.key" https://etcd.example.com:2379/version
 }
-if by_name 2>/dev/null; then fail "a client accepted a certificate without the name that it uses"; fi
+refuses "a certificate without the name that the client uses" 'subject name' by_name
 kn patch etcdcluster c --type=merge -p '{"spec": {"tls": {"extraSANs": ["etcd.example.com"]},
   "networkPolicy": {"clients": [{"pods": {"app": "web"}, "namespaces": {"team": "shop"}}]}}}' >/dev/null
 follows() { [ "$(let_in 2379)" = "$(printf '%s\n' "$member" "$operator" "$backup" "$guests/web" | sort)" ]; }
@@ -97,5 +97,5 @@ expect_equal "the member's pod" "$uid" "$(look "pods/${member#*/}" .metadata.uid
 
 tell "--- the policy is removed"
 kn patch etcdcluster c --type=merge -p '{"spec": {"networkPolicy": {"enabled": false}}}' >/dev/null
-is_gone() { ! ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c; }
+is_gone() { not_found ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c; }
 wait_for "the policy is deleted" 30 is_gone

@@ -10,11 +10,6 @@ tidy_up() {
 "$CLUSTER" load-image "${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$VERSION.tar" 3 --name "$STAGE" 2>/dev/null
 guest='"tolerations": [{"key": "quorate.dev/guest", "operator": "Exists"}]'
 node_of() { look "pods/$1" .spec.nodeName; }
-stop_writer_without_gap() {  # like stop_writer, and checks that no write waited longer than an election takes
-  stop_writer
-  tell "longest time without an acknowledged write: $(jq .longest_gap_ms "$WRITER_REPORT") ms"
-  [ "$(jq '.longest_gap_ms <= 3000' "$WRITER_REPORT")" = true ] || fail "no write was acknowledged for more than 3000 ms"
-}
 
 tell "--- a node is drained: the only member of a cluster moves to another node first"
 apply_cluster one 1 "{\"scheduling\": {$guest}, \"pod\": {\"spec\": {\"affinity\": {\"nodeAffinity\":
@@ -31,8 +26,9 @@ apply_cluster c 3 "{\"storage\": {\"size\": \"1Gi\", \"storageClassName\": \"sta
 K drain node3 --pod-selector="quorate.dev/cluster=one" --delete-emptydir-data --timeout=90s >"$LOGS/drain.txt" 2>&1 || fail "the drain failed: $(tail -1 "$LOGS/drain.txt")"
 tell "the node is drained"
 wait_ready one 1 60
-[ "$(node_of "$(member_pods one)")" != node3 ] || fail "the member is still on node3"
-stop_writer_without_gap
+differs node3 node_of "$(member_pods one)" || fail "the member is still on node3"
+stop_writer
+expect_no_outage
 
 tell "--- another cluster has most of its members on one node. One of them moves to the uncordoned node"
 wait_ready c 3
@@ -50,12 +46,12 @@ tell "--- the node is lost permanently, with the volume"
 victim=$(on_spare_node)
 id=$(member_id c "$victim")
 "$CLUSTER" stop-node 3 --name "$STAGE" 2>/dev/null
-replaced() { ! live_members c | grep " $id$" >/dev/null; }
-wait_for "its member is removed" 90 replaced
+wait_for "its member is removed" 90 member_removed c "$id"
 expect_match "the reason" "its node node3 has been unreachable" "$(look "etcdmembers/$victim" .spec.leave.message)"
 wait_ready c 3 60
 expect_equal "live members" 3 "$(live_members c | wc -l)"
-stop_writer_without_gap
+stop_writer
+expect_no_outage
 K delete node node3 >/dev/null
 kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1  # Kubernetes would do that after a minute
 wait_for "all members hold the same data" 20 members_agree c

@@ -57,8 +57,7 @@ while is_killing; do
   tell "round $round ($(kills) kills): the volume of $victim is deleted"
   kn delete pvc "$victim-data" --wait=false >/dev/null
   kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1
-  replaced() { ! live_members c | grep " $old$" >/dev/null; }
-  wait_for "it was removed" 300 replaced
+  wait_for "it was removed" 300 member_removed c "$old"
   wait_ready c 3 300
   ((round == 1)) || is_killing || break
   scale c 5

@@ -24,7 +24,7 @@ three_serve() {
     any(.status.conditions[]?; .type == "Ready" and .status == "True"))] | length == 3' && is_ready c 3
 }
 is_another() { local uid; uid=$(look "pods/$1" .metadata.uid) && [ "$uid" != "$2" ] && three_serve; }
-is_gone() { ! member_pods c | grep -x "$1" >/dev/null && three_serve; }
+is_gone() { lacks "$1" member_pods c && three_serve; }
 has_label() { [ "$(look "pods?labelSelector=round%3Dr$1" '.items | length')" = 3 ] && three_serve; }
 
 for ((round = 1; round <= ROUNDS; round++)); do

@@ -40,8 +40,9 @@ wait_for "the connection Secret is updated" 90 mounts client.crt tls.crt
 # The kubelet refreshes a mounted Secret within 90 s, or immediately when the pod changes.
 kn annotate pods -l quorate.dev/cluster=c test=renewed >/dev/null
 presents() {  # presents PORT FILE: every member has this certificate on that port
-  local pod
-  for pod in $(member_pods c); do
+  local pod pods
+  pods=$(member_pods c | grep .) || return 1
+  for pod in $pods; do
     # s_client has no certificate of its own, and fails if the member rejects it before it exits.
     { openssl s_client -connect "$(look "pods/$pod" .status.podIP):$1" </dev/null 2>/dev/null || true; } |
       openssl x509 | cmp - <(openssl x509 -in "$LOGS/$2") || return 1

@@ -54,7 +54,7 @@ FOLLOWERS+=($!)
 follower=$(status_of c '[.status.members[] | select(.role == "Follower")][0].name')
 uid=$(look "pods/$follower" .metadata.uid)
 quorate restart c "$follower" --timeout 5m
-[ "$(look "pods/$follower" .metadata.uid)" != "$uid" ] || fail "$follower was not restarted"
+differs "$uid" look "pods/$follower" .metadata.uid || fail "$follower was not restarted"
 wait_for "logs --follow shows the new pod" 20 grep -E "$follower INFO +ready to serve" "$LOGS/follow.txt"
 refuses "update with nothing waiting" 'no update of c' quorate update c
 kn patch etcdcluster c --type merge -p '{"spec": {"config": {"snapshotCount": 20000}}}' >/dev/null

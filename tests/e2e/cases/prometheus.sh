@@ -67,6 +67,6 @@ stop_writer
 while read -r metric; do
   wait_for "alerts can use $metric" 60 has_data "$metric"
 done < <(jq -r '.groups[].rules[].expr' "$LOGS/rules.json" | grep -oE '\b(etcd|quorate)_[a-z_]+' | sort -u)
-expect_equal "rules that Prometheus cannot evaluate" "" \
-  "$(curl -sS "$URL/api/v1/rules" | jq -r '.data.groups[].rules[] | select(.health != "ok").name')"
-if has_data "ALERTS{namespace=\"$NS\", alertstate=\"firing\"}" >/dev/null; then fail "an alert fires for a healthy cluster"; fi
+expect_equal "rules that Prometheus cannot evaluate" '[]' \
+  "$(curl -sS "$URL/api/v1/rules" | jq -c '[.data.groups[].rules[] | select(.health != "ok").name]')"
+expect_equal "alerts that fire for a healthy cluster" '[]' "$(query "ALERTS{namespace=\"$NS\", alertstate=\"firing\"}" | jq -c .data.result)"

@@ -4,7 +4,6 @@
 . "$HERE/s3.sh"
 SEED=${QUORATE_E2E_SEED:-$RANDOM}
 OPERATIONS=${QUORATE_E2E_OPERATIONS:-200}
-GAP_MS_MAX=3000  # enough for a leader election on a busy machine
 tell "seed $SEED, $OPERATIONS operations (to repeat: QUORATE_E2E_SEED=$SEED)"
 tidy_up() { K uncordon node1 node2 >/dev/null 2>&1 || true; }
 start_minio
@@ -55,7 +54,7 @@ for ((n = 1; n <= OPERATIONS; n++)); do
   tell "$n: $kind"
   "do_$kind"
   sleep $((RANDOM % 3)).$((RANDOM % 10))
-  (($(writer_value longest_gap_ms) <= GAP_MS_MAX)) || fail "operation $n ($kind) or one before: no write was acknowledged for $(writer_value longest_gap_ms) ms"
+  expect_no_outage
 done
 wait_ready c $size 600
 stop_writer

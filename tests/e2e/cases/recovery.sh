@@ -26,7 +26,7 @@ pause() { kn patch etcdcluster orders --type=merge -p "{\"spec\": {\"paused\": $
 says() { status_of orders .status.message | grep -E -- "$1"; }
 # archiver FILTER: asks the archive pod, because the status lags.
 archiver() { curl -sS --max-time 3 "http://$(look pods/orders-archive .status.podIP):2381/status" | jq -er "$1"; }
-archive_reaches() { [[ $(archiver .completeUntil) > $1 ]]; }
+archive_reaches() { [[ $(archiver '.completeUntil // empty') > $1 ]]; }
 revision() { ectl orders get / -w json | jq .header.revision; }
 wait_archived() { wait_for "the archive has the last write" 180 archiver ".revision >= $(revision)"; }
 backup() {  # backup NAME [VERIFY]
@@ -50,8 +50,7 @@ backup orders-monday Restore
 victim=$(status_of orders '[.status.members[] | select(.role == "Follower")][0].name')
 damaged=$(member_id orders "$victim")
 damage "$victim"
-replaced() { ! live_members orders | grep " $damaged$" >/dev/null; }
-wait_for "the damaged member is replaced" 180 replaced
+wait_for "the damaged member is replaced" 180 member_removed orders "$damaged"
 follow troubleshoot/member-failure
 verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }
 wait_for "the backup is verified" 180 verified
@@ -81,7 +80,7 @@ ectl orders del "" --from-key >/dev/null
 wait_archived
 follow backup/restore-in-place -e "s/2026-12-21T09:14:00Z/$moment/"
 wait_ready orders 3 180
-[ "$(cluster_id orders)" != "$id" ] || fail "the old members could join again"
+differs "$id" cluster_id orders || fail "the old members could join again"
 expect_equal "keys" 5 "$(keys)"
 expect_equal "the key after the backup" "than the backup" "$(ectl orders get later --print-value-only)"
 expect_equal "volumes of the lost state, which are kept" 3 \
@@ -103,8 +102,8 @@ kn create -f "$LOGS/restore.json" >/dev/null
 restore_is_held() { kn get etcdrestore "$restore" -o jsonpath='{.status.message}' | grep 'was already approved and started'; }
 wait_for "the restore waits for a new approval" 120 restore_is_held
 kn delete etcdrestore "$restore" >/dev/null
-! jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" | kn create -f - 2>/dev/null ||
-  fail "a time in lower case was admitted, although no status can be written for it"
+jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" >"$LOGS/lower-case.json"
+refuses "a time in lower case, for which no status can be written," 'is invalid' kn create -f "$LOGS/lower-case.json"
 
 tell "--- 2 of 3 are lost, one deleted and one damaged, and the third lags: the operator offers choices, and removes nothing"
 for i in $(seq 20); do ectl orders put filler "$i" >/dev/null; done  # a log that is long enough to be damaged

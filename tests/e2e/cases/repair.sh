@@ -22,8 +22,7 @@ expect_equal "volume" "$volume_uid" "$(kn get pvc "$volume" -o jsonpath='{.metad
 tell "--- a volume is deleted: the member is removed and added anew"
 kn delete pvc "$volume" --wait=false >/dev/null
 kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1
-member_gone() { ! live_members c | grep " $before$" >/dev/null; }
-wait_for "the old member id is gone" 120 member_gone
+wait_for "the old member id is gone" 120 member_removed c "$before"
 wait_ready c 3 180
 expect_equal "live members" 3 "$(live_members c | wc -l)"
 stop_writer
@@ -39,9 +38,7 @@ acknowledged=$(writer_value acknowledged)
 wait_for "writes go on" 20 writer_has $((acknowledged + 200))
 wait_ready c 3
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-tell "longest time without an acknowledged write: $gap ms"
-((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
+expect_no_outage
 
 tell "--- all pods are deleted at once: everything is back"
 uids=$(kn get pods -l quorate.dev/cluster=c -o jsonpath='{.items[*].metadata.uid}')

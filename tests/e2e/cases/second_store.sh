@@ -39,12 +39,15 @@ expect_equal "the live cluster is unaffected" "a mistake" "$(ectl c get data/2 -
 ! refusal=$(ectl look put data/2 changed 2>&1) || fail "the read-only cluster accepted a write"
 tell "error: $refusal"
 kn delete etcdrestore look --wait=false >/dev/null
-nothing_left() { ! object etcdclusters/look && [ -z "$(member_pods look)" ] && ! object "persistentvolumeclaims?labelSelector=$(members_of look)" | jq -e '.items[]'; }
+nothing_left() {
+  not_found object etcdclusters/look && lacks '.+' member_pods look &&
+    object "persistentvolumeclaims?labelSelector=$(members_of look)" | jq -e '.items == []'
+}
 wait_for "the read-only cluster and its volume are deleted" 60 nothing_left
 
 tell "--- the first store loses everything"
 kn patch etcdcluster c --type=json -p '[{"op": "remove", "path": "/spec/archive"}]' >/dev/null
-archive_gone() { ! object pods/c-archive; }
+archive_gone() { not_found object pods/c-archive; }
 wait_for "nothing is archived any more" 60 archive_gone
 for key in $(s3_keys); do s3 DELETE "/$BUCKET/$key"; done
 expect_nothing "what the first store has" s3_keys

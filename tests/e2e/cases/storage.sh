@@ -37,7 +37,7 @@ wait_ready sleeper 1
 ectl sleeper put kept forever >/dev/null
 members=$(live_members sleeper)
 scale sleeper 0
-sleeps() { [ "$(status_of sleeper .status.phase)" = Hibernated ] && [ -z "$(member_pods sleeper)" ]; }
+sleeps() { [ "$(status_of sleeper .status.phase)" = Hibernated ] && lacks '.+' member_pods sleeper; }
 wait_for "no pod is left" 90 sleeps
 expect_equal "the last backup" Completed "$(look etcdbackups/sleeper-sleep .status.phase)"
 asleep=$(date -u +%FT%TZ)
@@ -49,9 +49,7 @@ has_moved() { [ "$(volumes c .spec.storageClassName)" = standard-local ]; }
 wait_for "every volume has the new class, and the old volumes are deleted" 180 has_moved
 wait_ready c 3 60
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-tell "longest time without an acknowledged write: $gap ms"
-((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
+expect_no_outage
 wait_for "all members hold the same data" 20 members_agree c
 
 tell "--- the full volume has grown meanwhile, up to its limit"
@@ -76,5 +74,5 @@ kn patch etcdcluster sleeper --type=merge -p '{"spec": {"replicas": 1, "deletion
 wait_ready sleeper 1 60
 expect_equal "the key" forever "$(ectl sleeper get kept --print-value-only)"
 expect_equal "members" "$members" "$(live_members sleeper)"
-schedule_wakes() { ! schedule_sleeps; }
+schedule_wakes() { lacks ClusterSleeps look etcdbackupschedules/every-minute '.status.conditions[]?.reason'; }
 wait_for "the schedule resumes too" 20 schedule_wakes

@@ -74,11 +74,11 @@ wait_ready c 3 120
 tell "--- replace"
 victim=$(status_of c '[.status.members[] | select(.role == "Follower")][0].name')
 kn delete "pvc/$victim-data" "pod/$victim" --wait=false >/dev/null
-is_replaced() { is_ready c 3 && [ -z "$(member_status c "$victim" .name)" ]; }
+is_replaced() { is_ready c 3 && lacks "$victim" status_of c '.status.members[].name'; }
 wait_for "a new member has replaced $victim" 180 is_replaced
 
 tell "--- back up, list and restore"
-is_verified() { [ "$(status_of c .status.backup.lastVerifiedName)" != null ]; }
+is_verified() { object etcdclusters/c | jq -e .status.backup.lastVerifiedName; }
 wait_for "a scheduled backup has passed its test restore" 180 is_verified
 deploy c --set replicas=3 --set backup.schedule=
 quorate backup c >"$LOGS/backup.txt" 2>&1 || fail "kubectl quorate backup: $(cat "$LOGS/backup.txt")"

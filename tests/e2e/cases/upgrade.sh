@@ -110,7 +110,7 @@ expect_undisturbed() {
   expect_equal "the backup of the first release" Completed "$(backup_phase before)"
   expect_unchanged_files demo.yaml one.yaml backups.yaml
   nothing_changed
-  (($(writer_value longest_gap_ms) <= GAP_MS_MAX)) || fail "no write was acknowledged for $(writer_value longest_gap_ms) ms"
+  expect_no_outage
 }
 
 tell "--- helm upgrade --reuse-values"
@@ -156,6 +156,5 @@ for next in 0.2.0 0.3.0 "$VERSION"; do
 done
 expect_equal "the key of the single member" "since $OLD_VERSION" "$(ectl one get data/one --print-value-only)"
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-((gap <= GAP_MS_MAX)) || fail "no write was acknowledged for $gap ms"
+expect_no_outage
 wait_for "all members hold the same data" 30 members_agree demo

@@ -54,7 +54,7 @@ tell "--- meanwhile, passwords change: a generated one that is too old, and one 
 old_password=$(secret orders-connection password)
 kn annotate secret orders-connection --overwrite quorate.dev/password-generated=2026-01-01T00:00:00Z >/dev/null
 kn patch etcduser orders --type=merge -p '{"spec": {"rotateAfter": "720h"}}' >/dev/null
-has_another() { [ "$(secret orders-connection password)" != "$old_password" ] && as orders endpoint status; }
+has_another() { differs "$old_password" secret orders-connection password && as orders endpoint status; }
 wait_for "the Secret has a new password, and the cluster accepts it" 30 has_another
 refuses "the old password" 'authentication failed' at orders "orders:$old_password" get /orders/1
 wait_for "the guest has the password of the Secret" 60 at guest guest:first endpoint status

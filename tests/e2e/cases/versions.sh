@@ -55,9 +55,7 @@ wait_for "the first member has the old version" 60 run c "$VERSION $VERSION $VER
 wait_ready c 3 60
 expect_equal "members that were not restarted" 2 "$(comm -12 <(echo "$running") <(uids c) | wc -l)"
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-tell "longest time without an acknowledged write: $gap ms"
-((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
+expect_no_outage
 wait_for "all members hold the same data" 20 members_agree c
 
 tell "--- the maintenance window has opened"

@@ -12,16 +12,14 @@ is_degraded() { [ "$(condition c Degraded)" = True ]; }
 wait_for "the cluster is Degraded" 30 is_degraded
 tell "status: $(status_of c .status.message)"
 kn patch etcdcluster c --type=merge -p '{"spec": {"pod": {"labels": {"team": "x"}}}}' >/dev/null
-all_fresh() { [ "$(member_pods c | wc -l)" = 3 ] && ! member_pods c | grep -xFf <(echo "$before") >/dev/null; }
+all_fresh() { [ "$(member_pods c | wc -l)" = 3 ] && lacks "$before" member_pods c; }
 wait_for "every member was replaced" 300 all_fresh
 wait_ready c 3 180
 expect_equal "the key" forever "$(ectl c get kept --print-value-only)"
 expect_equal "pods with the new label" 3 "$(kn get pods -l quorate.dev/cluster=c,team=x -o name | wc -l)"
 wait_for "all members hold the same data" 20 members_agree c
 stop_writer
-gap=$(jq .longest_gap_ms "$WRITER_REPORT")
-tell "longest time without an acknowledged write: $gap ms"
-((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
+expect_no_outage
 
 tell "--- an edit that gives an invalid pod stops no member"
 apply_cluster one 1
