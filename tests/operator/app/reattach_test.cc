@@ -254,6 +254,24 @@ TEST_F(ReattachTest, AdoptionSoonAfterARestoreTakesOnlyTheNewestPvcs) {
   }
 }
 
+// The PVCs for the undo were adopted if no others were left, which silently undid the restore.
+TEST_F(ReattachTest, PvcsThatWereKeptForAnUndoAreNotAdopted) {
+  Create(1);
+  const std::string kept = api::VolumeName(ids_.begin()->first);
+  RestoreInPlace();
+  const std::string current = api::VolumeName(scene_.Ids().begin()->first);
+  DeleteCluster();
+  scene_.api.Remove(resources::kPersistentVolumeClaims, {"default", current});
+  ApplyFromGit({{"adoptIfPresent", true}});
+  scene_.Pass(30);
+  EXPECT_THAT(Message(), HasSubstr("data that a restore has replaced (" + kept + ")"));
+  EXPECT_THAT(scene_.Names(resources::kEtcdMembers), IsEmpty());
+  scene_.ChangeSpec([&](Json& spec) { spec["bootstrap"].update(from_monday_); });
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
+  const Json claim = scene_.Get(resources::kPersistentVolumeClaims, kept);
+  EXPECT_NE(kube::Annotation(claim, api::kAnnotationKeptFor), "");
+}
+
 class ReattachAfterRecoveryTest : public ReattachTest {
  protected:
   // Two of three volumes are lost, the cluster continues from the third, and then they are back.

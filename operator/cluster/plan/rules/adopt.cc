@@ -7,11 +7,13 @@
 // instead. Then the old cluster ID is recorded, and the cluster counts as bootstrapped:
 // RecordLostSlot (FinishInFlight) and RecreatePod restart its members under their old names.
 //
-// PVCs of members that were removed before the cluster was deleted are not touched.
+// PVCs of members that were removed before the cluster was deleted are not touched. PVCs that a
+// restore kept for its undo hold the data that the user replaced, so they are not adopted either.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
 #include "operator/api/cluster_defaults.h"
+#include "operator/api/names.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
@@ -32,6 +34,14 @@ Volumes VolumesToAdopt(const View& view) {
 
 bool NeedsAdoption(const View& view, const VolumeFacts& volume) {
   return volume.retained || std::ranges::count(KeptVolumes(view), &volume) > 0;
+}
+
+// An approved undo that has lost the record of its cluster ID does want such volumes.
+bool HoldReplacedData(const View& view, const Volumes& volumes) {
+  const bool undoing = !view.desired().history.last_restore.restore.empty();
+  return !undoing && std::ranges::any_of(volumes, [](const VolumeFacts* volume) {
+    return !volume->kept_for.empty();
+  });
 }
 
 // Returns why these volumes cannot be adopted as one cluster, or "" if they can.
@@ -88,6 +98,15 @@ Verdict Adopt(const View& view) {
     if (!bootstrap.adopt || bootstrap.restore) return std::nullopt;
     return kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
                        "such a PVC, or spec.bootstrap.adopt to be false");
+  }
+  if (HoldReplacedData(view, volumes)) {
+    if (bootstrap.restore) return std::nullopt;
+    return kAdopt.Stop(
+        "the remaining PVCs hold data that a restore has replaced (" + NamesOf(volumes) + ")",
+        "spec.bootstrap.restore, to restore a backup; or the annotation " +
+            std::string(api::kAnnotationKeptFor) +
+            " to be removed from these PVCs, to adopt their old data; or spec.bootstrap.adopt to "
+            "be false, to start empty");
   }
   if (bootstrap.adopt || bootstrap.adopt_if_present == true) return TakeOver(view, volumes);
   const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };

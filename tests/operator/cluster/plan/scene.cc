@@ -52,7 +52,7 @@ class Scene {
     } else if (verb == "refused") {  // refused STEP [SUBJECT] why="..."
       observed_.refusals.push_back(
           {words.at(1).first, words.size() > 3 ? words[2].first : "", words.back().second});
-    } else if (verb == "stray") {
+    } else if (verb == "stray" || verb == "earlier") {
       Stray(words);
     } else if (verb == "foreign") {
       Foreign(words);
@@ -133,6 +133,11 @@ class Scene {
       if (words[i].first == "away") volume.node_gone = true;
       if (words[i].first == "retained") volume.retained = true;
       unlisted = unlisted || words[i].first == "unlisted";
+    }
+    if (words[0].first == "earlier") {
+      volume.kept_since = kNow - minutes(5);
+      observed_.kept_volumes.push_back(volume);
+      return;
     }
     observed_.stray_volumes.push_back(volume);
     if (!observed_.members || unlisted) return;

@@ -5,6 +5,7 @@
 //   list unknown                    no member returned the member list
 //   member a voter leader           a healthy voter that leads; each keyword changes one fact
 //   stray c id=3                    a volume of this cluster whose slot is gone
+//   earlier c id=3 retained         a volume of an earlier cluster with this name
 //
 // The keywords are in scene_cluster.cc for the cluster, and in scene.cc for members.
 //

@@ -33,7 +33,12 @@ bool SceneCluster::Tell(const Meanings& meanings, const std::string& word) {
 // The spec, and the metadata that users write.
 bool SceneCluster::Request(const std::string& word, const std::string& value) {
   api::EtcdCluster& cluster = desired_.cluster;
+  const auto bootstrap = [&]() -> api::BootstrapSpec& {
+    return cluster.spec.bootstrap ? *cluster.spec.bootstrap : cluster.spec.bootstrap.emplace();
+  };
   const Meanings meanings = {
+      {"adopt", [&] { bootstrap().adopt = value != "false"; }},
+      {"adopt-if-present", [&] { bootstrap().adopt_if_present = true; }},
       {"replicas", [&] { cluster.spec.replicas = Number(value); }},
       {"deleted",
        [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
