@@ -55,6 +55,9 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
   expect "the names in a parent chart" "a-etcd a-events" "$(render a "$WORK/shop" --set global.team=x | names)"
   expect "empty sections in a parent chart" "$(render a "$WORK/shop")" \
     "$(render a "$WORK/shop" -f - <<<'etcd: {storage: null, backup: null, spec: null, users: {app: null}}')"
+  expect "a retention rule without a value in a parent chart" '{}' \
+    "$(render a "$WORK/shop" -f - <<<'etcd: {backup: {existingStore: s, retention: {daily: null}}}' |
+      query 'select(.kind == "EtcdBackupSchedule").spec.retention')"
   expect "a disabled subchart" a-events "$(render a "$WORK/shop" --set etcd.enabled=false | names)"
 
   render orders "$CHART" -f "$WORK/values.yaml" >"$WORK/all.yaml"

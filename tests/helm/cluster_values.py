@@ -115,6 +115,14 @@ class ClusterValuesTest(unittest.TestCase):
           storage: {size: 1Gi, storageClassName: ""}, networkPolicy: {clients: [{pods: {}}]}}"""
         self.assert_has(render(f"spec: {spec}")["EtcdCluster"]["spec"], spec)
 
+    def test_a_retention_rule_without_a_value_does_not_enable_the_default_rules(self) -> None:
+        default = "{daily: 7, weekly: 4}"
+        cases = {"{daily: }": "{}", "{daily: , keepLast: 3}": "{keepLast: 3}", "{}": default, "null": default}
+        for written, expected in cases.items():
+            with self.subTest(written):
+                objects = render(f"backup: {{existingStore: s, retention: {written}}}")
+                self.assert_has(objects["EtcdBackupSchedule"]["spec"], f"retention: {expected}")
+
     def test_null_in_spec_unsets_another_value(self) -> None:
         objects = render("resources: {limits: {cpu: 1, memory: 1Gi}}\nspec: {resources: {limits: {cpu: null}}}")
         self.assert_has(objects["EtcdCluster"]["spec"], "resources: {limits: {memory: 1Gi}}")

@@ -25,6 +25,7 @@ spec:
   {{- end }}
   verification: { {{- with .verification }}mode: {{ . }}{{ end -}} }
   retention:
-    {{- default (dict "daily" 7 "weekly" 4) .retention | toYaml | nindent 4 }}
+    {{- /* A rule without a value replaces the default too, and only .Values still has it. */}}
+    {{- empty $.Values.backup.retention | ternary (dict "daily" 7 "weekly" 4) .retention | toYaml | nindent 4 }}
 {{- end }}
 {{- end }}
