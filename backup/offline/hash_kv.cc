@@ -118,7 +118,7 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
   FileHash result;
   const Compaction compaction = TRY(CompactionOf(*reader));
   result.compact_revision = std::max(compaction.revision, compacted_at);
-  const Survey survey =
+  Survey survey =
       TRY(TakeSurvey(*reader, *bucket, at.value, FirstToKnow(compaction, result.compact_revision)));
   const std::int64_t last = std::max(survey.last, result.compact_revision);
   result.revision = at.value == 0 ? last : at.value;
@@ -129,6 +129,11 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
     return errors::Compacted();
   }
   const bool any_kept = TRY(AnyKept(*reader, *bucket, survey));
+  // If no key exists, all rows count that the finished compaction leaves.
+  const bool is_unfinished = survey.after < 0;
+  if (!any_kept && is_unfinished) {
+    survey = TRY(TakeSurvey(*reader, *bucket, result.compact_revision, -1));
+  }
   result.hash = Crc32c(0, AsBytes("key"));
   server::bolt::Cursor cursor(*reader, *bucket);
   while (TRY(cursor.Next())) {
@@ -137,7 +142,7 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
     if (main > result.revision) break;
     if (main <= result.compact_revision) {
       const bool kept = IsKept(survey, cursor.key(), cursor.value(), row.tombstone);
-      if (any_kept && !kept) continue;
+      if ((any_kept || is_unfinished) && !kept) continue;
       if (main == result.compact_revision && row.tombstone) continue;
     }
     result.hash = Crc32c(result.hash, AsBytes(cursor.key()));
@@ -155,8 +160,12 @@ Result<std::uint32_t> HashKvWithHistory(io::Disk& disk, std::string_view path,
                                        FirstToKnow(compaction, compaction.revision)));
   NewestChanges newest;
   if (compaction.revision >= 0) newest = TRY(NewestChanges::Read(later, latest));
-  // If no key is left at all, etcd also hashes the rows that a compaction should have removed.
+  // If no key is left at all, all rows count that the finished compaction leaves.
   bool any_kept = newest.LeavesAnyKey();
+  Survey compacted;
+  if (!any_kept && !compaction.finished) {
+    compacted = TRY(TakeSurvey(*reader, *reader->Find("key"), compaction.revision, -1));
+  }
   std::uint32_t of_all = Crc32c(0, AsBytes("key"));
   std::uint32_t of_kept = of_all;
   const auto add = [&](const LaterRow& row) {
@@ -165,7 +174,10 @@ Result<std::uint32_t> HashKvWithHistory(io::Disk& disk, std::string_view path,
                       IsKept(survey, name.text(), row.record, row.deleted) && !newest.Outdates(row);
     any_kept = any_kept || kept;
     if (row.revision == compaction.revision && row.deleted) return;
-    of_all = Crc32c(Crc32c(of_all, AsBytes(name.text())), AsBytes(row.record));
+    if (compaction.finished || row.revision > compaction.revision ||
+        IsKept(compacted, name.text(), row.record, row.deleted)) {
+      of_all = Crc32c(Crc32c(of_all, AsBytes(name.text())), AsBytes(row.record));
+    }
     if (!kept && row.revision <= compaction.revision) return;
     of_kept = Crc32c(Crc32c(of_kept, AsBytes(name.text())), AsBytes(row.record));
   };

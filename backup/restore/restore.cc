@@ -40,6 +40,8 @@ Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store
   for (const auto& noted : entry.manifest.hashes) {
     if (noted.compact_revision != file.compact_revision) continue;
     if (noted.hash == file.hash) return std::optional<std::uint32_t>(file.hash);
+    // Without keys, the hash of etcd and of release 0.4 depends on the progress of a compaction.
+    if (entry.manifest.key_count == 0 && file.compact_revision > 0) continue;
     return DamagedBackup(store, entry,
                          "its HashKV at revision " + std::to_string(entry.manifest.revision) +
                              " is " + std::to_string(file.hash) + " where its manifest says " +

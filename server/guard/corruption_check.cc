@@ -84,6 +84,7 @@ void CorruptionCheck::Attempt() {
     const bool wanted = options_.initial && roster->members.size() > 1;
     if (wanted || context_.store->is_unconfirmed_copy()) pending_ = Pending{.initial = true};
     differs_ = false;
+    last_difference_.clear();
   }
   if (!pending_ || context_.node->leader() == MemberId{}) return;
   if (pending_->initial) log::Info("starting initial corruption check");
@@ -109,23 +110,30 @@ void CorruptionCheck::EndAttempt(const Status& outcome) {
   const int weight = 1 + static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
   if (++pending_->attempts * weight < kAttemptsMax) return;
   pending_.reset();
+  last_difference_.erase(HashSource::kStoredRows);
   context_.observer->HashCheckFailed();
   log::Warn("failed to complete the corruption check", {{"error", outcome.error().message}});
 }
 
 void CorruptionCheck::Compacted() {
   Later(options_.compacted_interval, &CorruptionCheck::Compacted);
+  CompareCompactions();
+}
+
+void CorruptionCheck::CompareCompactions() {
   if (!Leads()) return;
   const auto& kept = context_.applier->compaction_hashes().kept();
   if (kept.empty() || kept.back().revision <= compacted_checked_) return;
   const auto& newest = kept.back();
-  AskOthers(newest, false, [this, revision = newest.revision](const Status& outcome) {
-    const bool complete = outcome.ok();
-    log::Info("finished compaction hash check", {{"revision", revision}, {"complete", complete}});
-    if (!complete) return;
-    compacted_checked_ = revision;
-    log::Info("successfully checked hash on whole cluster", {{"revision", revision}});
-  });
+  AskOthers(newest, HashSource::kCompaction,
+            [this, revision = newest.revision](const Status& outcome) {
+              const bool complete = outcome.ok();
+              log::Info("finished compaction hash check",
+                        {{"revision", revision}, {"complete", complete}});
+              if (!complete) return;
+              compacted_checked_ = revision;
+              log::Info("successfully checked hash on whole cluster", {{"revision", revision}});
+            });
 }
 
 void CorruptionCheck::Run(Done done) {
@@ -135,7 +143,7 @@ void CorruptionCheck::Run(Done done) {
     if (!readable.ok()) return done(readable);
     context_.environment->ComputeHashKv(Revision{}, [this, done, alive](const Result<HashKv>& own) {
       if (alive.expired()) return;
-      if (own.ok()) return AskOthers(*own, true, done);
+      if (own.ok()) return AskOthers(*own, HashSource::kStoredRows, done);
       log::Warn("failed to hash this member's data", {{"error", own.error().message}});
       done(own.error());
     });
@@ -143,14 +151,16 @@ void CorruptionCheck::Run(Done done) {
   context_.node->Read(node::Consistency::kSerializable, std::move(hash));
 }
 
-void CorruptionCheck::AskOthers(const HashKv& own, bool stored_rows, Done done) {
+void CorruptionCheck::AskOthers(const HashKv& own, HashSource source, Done done) {
   auto round = std::make_shared<Round>();
   round->own = own;
+  round->source = source;
   round->answers[context_.self] = own.hash;
   if (context_.store->is_unconfirmed_copy()) round->copies.insert(context_.self);
   round->waiting = 1;  // this function
   round->done = std::move(done);
-  const Json query = {{"revision", own.revision.value}, {"stored", stored_rows}};
+  const Json query = {{"revision", own.revision.value},
+                      {"stored", source == HashSource::kStoredRows}};
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
     if (id == context_.self) continue;
@@ -168,16 +178,14 @@ void CorruptionCheck::AskOthers(const HashKv& own, bool stored_rows, Done done) 
 
 void CorruptionCheck::Take(Round& round, MemberId member, const Result<std::string>& answer) {
   const Result<HashKvAnswer> theirs = answer.ok() ? ParseHashKvAnswer(*answer) : answer.error();
-  const bool comparable =
-      theirs.ok() && theirs->compact_revision == round.own.compact_revision.value &&
-      (theirs->hash_revision == 0 || theirs->hash_revision == round.own.revision.value);
-  if (comparable) {
+  const Status comparable =
+      theirs.ok() ? CheckComparable(round.own, round.source, *theirs) : Status(theirs.error());
+  if (comparable.ok()) {
     round.answers[member] = theirs->hash;
     if (theirs->is_unconfirmed_copy) round.copies.insert(member);
   } else {
-    round.complete = Error{Code::kUnavailable, "member " + ToHex(member.value) + ": " +
-                                                   (theirs.ok() ? "it has another compact revision"
-                                                                : theirs.error().message)};
+    round.complete = Error{Code::kUnavailable,
+                           "member " + ToHex(member.value) + ": " + comparable.error().message};
     context_.observer->HashCheckUnknown();
   }
 }
@@ -190,16 +198,34 @@ void CorruptionCheck::Finish(Round& round) {
   }
   const MajorityVote vote = CountVotes(round.answers, voters, round.copies);
   if (vote.kind == MajorityVote::Kind::kEqual) {
-    if (round.complete.ok()) context_.observer->HashCheckEqual();
+    if (round.complete.ok()) {
+      last_difference_.erase(round.source);
+      context_.observer->HashCheckEqual();
+    }
     return round.done(round.complete);
   }
   // Without a majority, a member that has not answered yet may decide the next check.
   if (round.complete.ok() || vote.kind == MajorityVote::Kind::kMinority) {
-    response_.Execute({HashQuery::Kind::kHashKv, round.own.revision.value}, round.answers, vote);
+    HandleDifference(round, vote);
   }
   const bool is_right = vote.kind == MajorityVote::Kind::kMinority && vote.right == round.own.hash;
   if (is_right) return round.done(Error{Code::kUnavailable, "another member has diverged"});
   round.done(Error{Code::kDataLoss, "the members have different hashes"});
+}
+
+void CorruptionCheck::HandleDifference(const Round& round, const MajorityVote& vote) {
+  const auto previous = std::exchange(last_difference_[round.source], vote);
+  if (RepeatsDifference(previous, vote)) {
+    return response_.Execute({HashQuery::Kind::kHashKv, round.own.revision.value}, round.answers,
+                             vote);
+  }
+  log::Warn("the members' hashes differ; measuring again", {{"revision", round.own.revision}});
+  if (previous) return;
+  if (round.source == HashSource::kCompaction) {
+    Later(kAttemptInterval, &CorruptionCheck::CompareCompactions);
+  } else if (pending_) {
+    pending_->attempts = 0;  // this may have been the last one
+  }
 }
 
 }  // namespace quorate::server::guard

@@ -6,10 +6,10 @@
 //              their last compaction, which cover history that has since been removed
 //
 // A member takes its own hash in slices, asks the others for theirs at the same revision with
-// etcd's GET /members/hashkv, and compares the hashes that were taken with the same compacted
-// revision. Any other response (already compacted, revision not reached yet, unreachable) is
-// counted as unknown, and the check is repeated a few times before it counts as failed.
-// DivergenceResponse acts on a difference.
+// etcd's GET /members/hashkv, and compares those that are comparable (hash_comparison.h). Any other
+// response (already compacted, revision not reached yet, unreachable) is counted as unknown, and
+// the check is repeated a few times before it counts as failed. DivergenceResponse acts on a
+// difference once a second measurement has found it too.
 //
 // A member that has installed a snapshot has no vote until its hash has matched every member's. It
 // runs the initial and the periodic check until then, whatever its options and role.
@@ -28,6 +28,7 @@
 
 #include "server/guard/context.h"
 #include "server/guard/divergence_response.h"
+#include "server/guard/hash_comparison.h"
 
 namespace quorate::server::guard {
 
@@ -57,6 +58,7 @@ class CorruptionCheck {
   // One comparison, and the answers so far.
   struct Round {
     HashKv own;
+    HashSource source = HashSource::kStoredRows;
     std::map<MemberId, std::uint64_t> answers;
     std::set<MemberId> copies;
     std::size_t waiting = 0;
@@ -74,20 +76,23 @@ class CorruptionCheck {
   void Poll();
   void Periodic();
   void Compacted();
+  void CompareCompactions();
   bool Leads() const;
   // Begins the next attempt of the pending check, if one can begin now.
   void Attempt();
   void EndAttempt(const Status& outcome);
   // Compares at the current revision.
   void Run(Done done);
-  void AskOthers(const HashKv& own, bool stored_rows, Done done);
+  void AskOthers(const HashKv& own, HashSource source, Done done);
   void Take(Round& round, MemberId member, const Result<std::string>& answer);
   void Finish(Round& round);
+  void HandleDifference(const Round& round, const MajorityVote& vote);
 
   const Context& context_;
   DivergenceResponse& response_;
   const CorruptionCheckOptions options_;
   std::optional<Pending> pending_;
+  std::map<HashSource, std::optional<MajorityVote>> last_difference_;
   bool running_ = false;
   bool differs_ = false;                  // in the last comparison that had a result
   std::optional<std::uint64_t> reloads_;  // of the store, when its content was last found to be new

@@ -58,7 +58,7 @@ Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json) {
   const std::int64_t compact_revision = TRY(ReadNumber(object, "compact_revision"));
   const std::int64_t hash_revision = TRY(ReadNumber(object, "hash_revision"));
   return HashKvAnswer{hash->get<std::uint64_t>(), compact_revision, hash_revision,
-                      ReadFlag(object, "copy")};
+                      ReadFlag(object, "copy"), ReadFlag(object, "scanned")};
 }
 
 Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json) {

@@ -29,6 +29,8 @@ struct HashKvAnswer {
   std::int64_t compact_revision = 0;
   std::int64_t hash_revision = 0;  // 0: not given
   bool is_unconfirmed_copy = false;
+  // The hash is an mvcc::HashTask's, not a compaction's. etcd and releases before 0.5 never say so.
+  bool is_scanned = false;
 };
 Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json);
 

@@ -146,8 +146,9 @@ void AnswerHashKv(const api::Context& context, const ExchangePtr& exchange) {
     context.OnLoop([&context, exchange, at = *at, stored](const api::State& state) {
       const Revision hashed = stored && at == state.store->revision() ? Revision{} : at;
       const bool copy = state.store->is_unconfirmed_copy();
+      const bool scanned = state.store->compaction_hashes().Find(hashed) == nullptr;
       api::ComputeHashKv(
-          state, hashed, [&context, exchange, copy](const Result<api::HashKv>& hash) {
+          state, hashed, [&context, exchange, copy, scanned](const Result<api::HashKv>& hash) {
             if (!hash.ok()) return RespondText(context, exchange, 400, hash.error().message);
             nlohmann::ordered_json answer = {{"header",
                                               {{"cluster_id", context.identity.cluster.value},
@@ -158,6 +159,7 @@ void AnswerHashKv(const api::Context& context, const ExchangePtr& exchange) {
                                              {"compact_revision", hash->compact_revision.value},
                                              {"hash_revision", hash->revision.value}};
             if (copy) answer["copy"] = true;
+            if (scanned) answer["scanned"] = true;
             Respond(context, exchange, http::HttpResponse::Json(200, DumpJson(answer)));
           });
     });

@@ -9,10 +9,16 @@
 
 namespace quorate::server::mvcc {
 
+// During a compaction, CountsCompactedRow also reads the index at the compact revision.
 HashTask::HashTask(Store& store, Revision at)
-    : store_(store), pin_(store.Pin(at)), finished_compaction_(store.finished_compact_revision_) {
+    : store_(store),
+      pin_(store.Pin(store.finished_compact_revision_ < store.compact_revision_
+                         ? store.compact_revision_
+                         : at)),
+      finished_compaction_(store.finished_compact_revision_) {
   CHECK(store_.settled() || store_.frozen_);
   hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
+  hash_.has_keys = false;
   // The count covers all rows, so the scan also passes those after the hashed revision.
   const HistoryCursor::Options options{.compact_revision = hash_.compact_revision,
                                        .count = store_.CountNow()};
@@ -32,8 +38,8 @@ void HashTask::FindKeptKey(StepBudget budget) {
       return false;
     }
     budget.Charge(1);
-    keep_empty_ = !store_.index_->FindKept(row.key, hash_.revision);
-    return keep_empty_;
+    hash_.has_keys = store_.index_->FindKept(row.key, hash_.revision).has_value();
+    return !hash_.has_keys;
   });
   unsearched_ = std::move(next);
 }
@@ -55,17 +61,20 @@ void HashTask::StartReading(const StepBudget& portion, const ReadBudget& budget)
   budget.Start(reading_, ReadBudget::kSlice);
 }
 
+// etcd counts a row at or below the compact revision if it is its key's record at the hashed
+// revision. Without any key there, it counts all rows that the compaction leaves.
+bool HashTask::CountsCompactedRow(const DigestJob::Row& row) const {
+  if (hash_.has_keys) return store_.index_->FindKept(row.key, hash_.revision) == row.name.id;
+  return finished_compaction_ >= hash_.compact_revision ||
+         store_.index_->Find(row.key, hash_.compact_revision) == row.name.id;
+}
+
 void HashTask::AddRow(const DigestJob::Row& row) {
   const RevisionId id = row.name.id;
   if (id.main > hash_.revision) return;
   const bool no_row_removed = store_.compact_revision_ == finished_compaction_;
   if (no_row_removed) store_.digests_.AddStored(row);
-  // The hash must not depend on how far compaction has got. So a row at or below the compact
-  // revision counts only if it is the newest of its key at the hashed revision and that key
-  // exists there.
-  if (id.main <= hash_.compact_revision && !keep_empty_) {
-    if (store_.index_->FindKept(row.key, hash_.revision) != id) return;
-  }
+  if (id.main <= hash_.compact_revision && !CountsCompactedRow(row)) return;
   if (id.main == hash_.compact_revision && row.name.tombstone) return;
   hash_.hash = Crc32cConcat(hash_.hash, row.digest.crc, row.digest.bytes);
 }

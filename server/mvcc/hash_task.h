@@ -3,6 +3,9 @@
 // Unlike the hash of a compaction, this one reads every stored row, so it also finds damage on the
 // disk. Store::StartHash creates it.
 //
+// The result never depends on how far a compaction has got. etcd's does if no key exists at the
+// hashed revision; this is then the hash that etcd returns once its compaction has finished.
+//
 // Ownership: borrows the store, which delays a later compaction until the task is destroyed.
 // Thread: the raft+apply loop.
 // Source: etcd server/storage/mvcc/hash.go (behaviour).
@@ -36,6 +39,7 @@ class HashTask {
     Revision revision;          // the one that was hashed
     Revision compact_revision;  // of the store when the hash began; -1 when never compacted
     Revision current;           // of the store when the hash began
+    bool has_keys = true;       // false: a HashTask found none at the hashed revision
   };
 
   HashTask(const HashTask&) = delete;
@@ -54,13 +58,13 @@ class HashTask {
   HashTask(Store& store, Revision at);
   void FindKeptKey(StepBudget budget);
   void StartReading(const StepBudget& portion, const ReadBudget& budget);
+  bool CountsCompactedRow(const DigestJob::Row& row) const;
   void AddRow(const DigestJob::Row& row);
 
   Store& store_;
   const ReadPin pin_;
   const Revision finished_compaction_;  // of the store when the hash began
   Hash hash_;
-  bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
   std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues
   std::shared_ptr<HistoryScan> scan_;
   std::shared_ptr<DigestJob> reading_;

@@ -112,6 +112,8 @@ TEST_F(DivergenceTest, TheInitialCheckFindsADamagedHistoryByItself) {
   members_.Start("b", kAll);
   EXPECT_EQ(members_.AwaitEnd("b"), kDataUnusable) << members_.Log("b");
   EXPECT_THAT(members_.Log("b"), HasSubstr("HashKV at revision"));
+  EXPECT_THAT(members_.Log("a") + members_.Log("b") + members_.Log("c"),
+              HasSubstr("measuring again"));
   Write({"a", "c"}, 1);
 }
 

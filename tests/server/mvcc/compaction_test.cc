@@ -117,6 +117,22 @@ TEST_F(StoreTest, AHashThatEndsLeavesThePinOfARangeAtTheSameRevision) {
   EXPECT_TRUE(store_->idle());
 }
 
+// Without keys, the hash covered the rows that the compaction had yet to remove.
+TEST_F(StoreTest, TheHashOfAnEmptiedStoreDoesNotChangeDuringACompaction) {
+  for (const std::int64_t kept_revisions : {0, 1, 3}) {
+    for (int i = 0; i < 12; ++i) Put("k" + std::to_string(i % 3), "v");
+    Delete("k", kAll);
+    ASSERT_TRUE(store_->Compact(store_->revision() - kept_revisions).ok());
+    Commit();
+    const std::uint32_t first = Hash(0);
+    while (store_->compaction_due()) {
+      ASSERT_TRUE(store_->CompactStep(1).ok());
+      Commit();
+      ASSERT_EQ(Hash(0), first) << kept_revisions;
+    }
+  }
+}
+
 // The definition, row by row: reliability.md KV-13, etcd.md 7.5.
 TEST_F(StoreTest, TheHashIsOfNameAndRowsUpToTheRevision) {
   Put("a", "1");

@@ -1,8 +1,9 @@
 """Members that start on imported, copied or forced data directories, or with other flags than before."""
+import pathlib
 import shutil
 import unittest
 
-from changing_cluster import ETCD_3_6, ChangingClusterTest, peer_url
+from changing_cluster import ETCD_3_6, QUORATE, ChangingClusterTest, peer_url
 from members import BIN, PATIENCE, accepts, eventually, isolate
 
 LENIENT = "--strict-reconfig-check=false"
@@ -138,6 +139,54 @@ class RollbackTest(ChangingClusterTest):
         self.put_copy_back(1)
         self.start_member(1, 3, self.FLAG, "--election-timeout=30000")
         self.assertEqual(self.members[1].wait(PATIENCE), 16)
+
+
+class EmptiedStoreTest(ChangingClusterTest):
+    """A member that had compacted less of an emptied store than the others was taken for corrupt."""
+
+    SLOW = ("--compaction-batch-limit=1", "--compaction-sleep-interval=1h")
+
+    def compact_slowly_on(self, server: pathlib.Path) -> None:
+        for number in (1, 2):
+            self.start_member(number, 3, "--corrupt-check-time=200ms")
+        self.ctl_when_ready("put", "k", "v")
+        self.start_member(3, 3, *self.SLOW, server=server)
+        self.await_member(3)
+        self.empty_and_compact()
+
+    def empty_and_compact(self) -> None:
+        for _ in range(30):
+            self.ctl("put", "k", "v")
+        self.ctl("compact", str(self.ctl_json("del", "k")["header"]["revision"]))
+
+    def assert_healthy_after_checks(self, outcome: str) -> None:
+        def total(name: str) -> float:
+            return sum(self.metric(f"quorate_{name}_total", number) for number in (1, 2))
+        before = total(outcome)
+        eventually(lambda: total(outcome) >= before + 8 or total("divergence"))
+        self.assertEqual(total("divergence"), 0)
+        self.ctl("put", "k", "v", member=3)
+
+    def test_a_slow_member_has_the_same_hash(self) -> None:
+        self.compact_slowly_on(QUORATE)
+        self.assert_healthy_after_checks("hash_check_equal")
+
+    def verify_backup_of_slow(self, server: pathlib.Path) -> str:
+        self.serve(1, *self.SLOW, server=server)
+        self.empty_and_compact()
+        store = f"--store=dir://{self.work}/backups"
+        self.ctl("backup", "save", store)
+        return self.ctl("backup", "verify", "latest", store)
+
+    def test_a_backup_has_the_members_hash(self) -> None:
+        self.assertRegex(self.verify_backup_of_slow(QUORATE), r"HashKV \d+")
+
+    def test_a_backup_of_etcd_is_not_called_damaged(self) -> None:
+        self.verify_backup_of_slow(ETCD_3_6)
+
+    def test_a_slow_etcd_is_not_compared(self) -> None:
+        self.compact_slowly_on(ETCD_3_6)
+        self.assert_healthy_after_checks("hash_check_unknown")
 
 
 if __name__ == "__main__":
