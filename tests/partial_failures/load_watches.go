@@ -19,7 +19,10 @@ func stuckWatchers(startRevision int64) step {
 		for _, member := range r.cluster.Members {
 			for range connectionsPerMember {
 				conn := r.newGreedyConn(member, grpc.WithStaticStreamWindowSize(stuckWindowBytes))
-				open := func(ctx context.Context) error { return openWatch(ctx, conn, startRevision) }
+				open := func(ctx context.Context) error {
+					_, err := openWatch(ctx, conn, startRevision)
+					return err
+				}
 				for range streamsPerConnection {
 					r.greedy.Go(func() {
 						if r.retryGreedy("a watch", open) == nil {
@@ -33,10 +36,10 @@ func stuckWatchers(startRevision int64) step {
 	}
 }
 
-func openWatch(ctx context.Context, conn *greedyConn, startRevision int64) error {
+func openWatch(ctx context.Context, conn *greedyConn, startRevision int64) (pb.Watch_WatchClient, error) {
 	stream, err := pb.NewWatchClient(conn.ClientConn).Watch(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	create := &pb.WatchCreateRequest{
 		Key:           []byte(writePrefix),
@@ -47,7 +50,7 @@ func openWatch(ctx context.Context, conn *greedyConn, startRevision int64) error
 	_ = stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}})
 	response, err := stream.Recv()
 	if err == nil && (!response.Created || response.Canceled) {
-		return fmt.Errorf("the watch was not created: %s", response.CancelReason)
+		return nil, fmt.Errorf("the watch was not created: %s", response.CancelReason)
 	}
-	return err
+	return stream, err
 }

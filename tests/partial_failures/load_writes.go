@@ -36,10 +36,11 @@ func randomValue(size int) []byte {
 }
 
 // fill writes values of 10 kB to new keys.
-func fill(prefix string, totalBytes int) step {
-	const valueBytes, putsPerTxn = 10 * kB, 10
+func fill(prefix string, totalBytes int) step { return fillWith(prefix, totalBytes/(10*kB), 10*kB, 10) }
+
+func fillWith(prefix string, keys, valueBytes, putsPerTxn int) step {
 	return func(r *run) error {
-		return forEach(totalBytes/valueBytes/putsPerTxn, 16, func(txn int) error {
+		return forEach(keys/putsPerTxn, 16, func(txn int) error {
 			var puts []clientv3.Op
 			for i := range putsPerTxn {
 				puts = append(puts, clientv3.OpPut(fmt.Sprintf("%s%05d-%d", prefix, txn, i), string(randomValue(valueBytes))))

@@ -116,6 +116,10 @@ func verifyWatches(r *run) error {
 			return fmt.Errorf("write after the load: %w", err)
 		}
 	}
+	return r.awaitWatches(revision)
+}
+
+func (r *run) awaitWatches(revision int64) error {
 	return r.await(func() error {
 		if watched := r.watchedRevision(); watched < revision {
 			return fmt.Errorf("a quiet client's watch reached only revision %d of %d", watched, revision)

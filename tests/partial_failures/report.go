@@ -47,12 +47,13 @@ func (m *messages) printFirst(limit int, label string) {
 	}
 }
 
-const rowFormat = "%-23s %-6s %6s %6s %6s %6s %8v %7v  %s\n"
+const rowFormat = "%-23s %-6s %6s %6s %6s %6s %8v %7v %7v  %s\n"
 
 func printHeader() {
 	fmt.Printf("%s, %d members, TLS %t, round trip %v, loads of at least %v; longest gaps in seconds\n",
 		*server, *members, *useTLS, *roundTrip, *duration)
-	fmt.Printf(rowFormat, "scenario", "result", "write", "200 kB", "read", "watch", "peak MiB", "total s", "greedy work")
+	fmt.Printf(rowFormat, "scenario", "result", "write", "200 kB", "read", "watch", "peak MiB", "RSS MiB", "total s",
+		"greedy work")
 }
 
 func printResult(r *run) {
@@ -66,7 +67,8 @@ func printResult(r *run) {
 	}
 	gap := func(kind operation) string { return fmt.Sprintf("%.2f", r.gaps[kind].Seconds()) }
 	fmt.Printf(rowFormat, r.scenario.name, result, gap(opWrite), gap(opLargeWrite), gap(opRead), gap(opEvent),
-		r.cluster.PeakBytes()/MiB, int(r.elapsed.Seconds()), cmp.Or(strings.Join(work, ", "), "-"))
+		r.cluster.PeakBytes()/MiB, r.cluster.PeakRSS()/MiB, int(r.elapsed.Seconds()),
+		cmp.Or(strings.Join(work, ", "), "-"))
 	r.failures.printFirst(12, "failure")
 	r.retries.printFirst(4, "retried")
 }

@@ -28,7 +28,7 @@ type scenario struct {
 	load    []step // each begins a fault, or starts goroutines in run.greedy and sets goals
 }
 
-var scenarios = slices.Concat(loadScenarios, faultScenarios)
+var scenarios = slices.Concat(loadScenarios, bystanderScenarios, faultScenarios)
 
 var loadScenarios = []scenario{
 	{name: "none", description: "only the quiet clients"},

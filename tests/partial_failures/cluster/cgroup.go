@@ -116,15 +116,15 @@ func (g cgroup) byVersion(v1, v2 string) string {
 }
 
 func (g cgroup) anonymousBytes() int64 {
-	return g.counter("memory.stat", g.byVersion("rss", "anon"))
+	return readCounter(g.dir, "memory.stat", g.byVersion("rss", "anon"))
 }
 
 func (g cgroup) oomKills() int64 {
-	return g.counter(g.byVersion("memory.oom_control", "memory.events"), "oom_kill")
+	return readCounter(g.dir, g.byVersion("memory.oom_control", "memory.events"), "oom_kill")
 }
 
-func (g cgroup) counter(file, name string) (value int64) {
-	words := readWords(g.dir, file)
+func readCounter(dir, file, name string) (value int64) {
+	words := readWords(dir, file)
 	if i := slices.Index(words, name); i >= 0 {
 		value, _ = strconv.ParseInt(words[i+1], 10, 64)
 	}

@@ -141,6 +141,14 @@ func (c *Cluster) PeakBytes() (peak int64) {
 	return peak
 }
 
+// PeakRSS is the kernel's high-water mark of any member's resident bytes. It includes mapped files, and misses no spike.
+func (c *Cluster) PeakRSS() (peak int64) {
+	for _, member := range c.Members {
+		peak = max(peak, member.peakRSS.Load())
+	}
+	return peak
+}
+
 // Close kills the members, and removes their cgroups and data. It keeps their logs.
 func (c *Cluster) Close() (err error) {
 	c.Heal() // a process that waits for its disk cannot be killed

@@ -30,6 +30,7 @@ type Member struct {
 	exited    chan struct{}
 	stopping  atomic.Bool
 	peakBytes atomic.Int64
+	peakRSS   atomic.Int64
 }
 
 func (m *Member) start() error {
@@ -41,6 +42,7 @@ func (m *Member) start() error {
 	// The process joins its cgroup before the server starts, because the server reads its limit once.
 	shell := []string{"-c", `echo $$ >"$0" && exec "$@"`, filepath.Join(m.cgroup.dir, "cgroup.procs")}
 	cmd := exec.Command("sh", append(shell, m.command...)...)
+	cmd.Env = append(os.Environ(), "QUORATE_NETWORK_THREADS=4") // as on a large node; etcd ignores it
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
@@ -64,7 +66,7 @@ func (m *Member) awaitExit(cmd *exec.Cmd, exited chan<- struct{}) {
 	}
 }
 
-// The kernel's own peak includes the page cache, which soon fills any limit.
+// The cgroup's own peak includes the page cache, which soon fills any limit.
 func (m *Member) sampleMemory(exited <-chan struct{}) {
 	for {
 		select {
@@ -72,6 +74,7 @@ func (m *Member) sampleMemory(exited <-chan struct{}) {
 			return
 		case <-time.After(50 * time.Millisecond):
 			m.peakBytes.Store(max(m.peakBytes.Load(), m.cgroup.anonymousBytes()))
+			m.peakRSS.Store(max(m.peakRSS.Load(), readCounter(fmt.Sprint("/proc/", m.pid.Load()), "status", "VmHWM:")<<10))
 		}
 	}
 }
