@@ -34,7 +34,20 @@ var (
 	roundTrip = flag.Duration("round-trip", 0, "the delay between members, such as 80ms, unless the scenario sets one")
 	keepLogs  = flag.Bool("keep-logs", false, "keep the members' logs of scenarios that pass, too")
 	listOnly  = flag.Bool("list", false, "list the scenarios")
+
+	useMatrix      = flag.Bool("matrix", false, "run the client matrix on etcd and on Quorate; the scenarios are its faults")
+	clientNames    = flag.String("clients", "*", "with --matrix: names or patterns of clients, separated by commas")
+	reuse          = flag.String("reuse", "", "with --matrix: take the last results of etcd, or of etcd,quorate, if any")
+	allowElections = flag.Bool("allow-elections", false, "with --matrix: excuse failed calls if a busy machine causes an election")
 )
+
+// A selection is what the command line asks for: scenarios, or a part of the client matrix.
+type selection interface {
+	list()
+	runAll(context.Context, cluster.Options) error
+}
+
+type scenarioList []scenario
 
 func main() {
 	log.SetFlags(0)
@@ -45,9 +58,7 @@ func main() {
 		os.Exit(exitUsage)
 	}
 	if *listOnly {
-		for _, s := range selected {
-			fmt.Printf("%-24s %s\n", s.name, s.description)
-		}
+		selected.list()
 		return
 	}
 	program, err := findProgram()
@@ -59,13 +70,13 @@ func main() {
 		log.Printf("skipped: cannot create memory cgroups (see tests/partial_failures/README.md): %v", err)
 		os.Exit(exitSkipped)
 	}
-	if err := errors.Join(runAll(selected, program, cgroups), cgroups.Close()); err != nil {
+	if err := errors.Join(runSelection(selected, program, cgroups), cgroups.Close()); err != nil {
 		log.Print(err)
 		os.Exit(exitFailed)
 	}
 }
 
-func parseCommandLine() ([]scenario, error) {
+func parseCommandLine() (selection, error) {
 	flag.Usage = func() {
 		log.Print("Usage: tests/partial_failures/run [OPTION...] [SCENARIO...]\n\n" +
 			"SCENARIO is a name of --list, or a pattern such as 'leases-*'. The default is all.\n\n")
@@ -78,7 +89,11 @@ func parseCommandLine() ([]scenario, error) {
 	if *members != 3 && *members != 5 {
 		return nil, errors.New("--members must be 3 or 5")
 	}
-	return selectScenarios(flag.Args())
+	if *useMatrix {
+		return selectMatrix(flag.Args())
+	}
+	selected, err := selectByName(scenarios, flag.Args(), func(s scenario) string { return s.name })
+	return scenarioList(selected), err
 }
 
 // The script "run" sets both environment variables.
@@ -86,13 +101,11 @@ func findProgram() (string, error) {
 	if *server == "quorate" {
 		return exec.LookPath(os.Getenv("QUORATE_BIN") + "/quorate-server")
 	}
-	install := exec.Command(os.Getenv("QUORATE_ROOT")+"/tests/peers/install-etcd", etcdVersion)
-	install.Stderr = os.Stderr
-	dir, err := install.Output()
-	return filepath.Join(strings.TrimSpace(string(dir)), "etcd"), err
+	dir, err := runScript("tests/peers/install-etcd", etcdVersion)
+	return filepath.Join(dir, "etcd"), err
 }
 
-func runAll(selected []scenario, program string, cgroups *cluster.Cgroups) error {
+func runSelection(selected selection, program string, cgroups *cluster.Cgroups) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
 	// Not in /tmp, which is often a tmpfs: its files would count as the members' memory.
@@ -101,12 +114,21 @@ func runAll(selected []scenario, program string, cgroups *cluster.Cgroups) error
 		return err
 	}
 	defer os.Remove(dir) // unless it holds logs
+	return selected.runAll(ctx, cluster.Options{Program: program, Dir: dir, Cgroups: cgroups})
+}
 
+func (selected scenarioList) list() {
+	for _, s := range selected {
+		fmt.Printf("%-24s %s\n", s.name, s.description)
+	}
+}
+
+func (selected scenarioList) runAll(ctx context.Context, options cluster.Options) error {
 	var failed []string
 	printHeader()
 	for _, s := range selected {
-		logs := filepath.Join(dir, s.name)
-		r, err := runScenario(ctx, s, cluster.Options{Program: program, Dir: logs, Cgroups: cgroups})
+		logs := filepath.Join(options.Dir, s.name)
+		r, err := runScenario(ctx, s, cluster.Options{Program: options.Program, Dir: logs, Cgroups: options.Cgroups})
 		if err = errors.Join(err, context.Cause(ctx)); err != nil {
 			return fmt.Errorf("%s: %w; the logs are in %s", s.name, err, logs)
 		}

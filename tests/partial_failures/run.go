@@ -58,7 +58,7 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	r = &run{scenario: s, ctx: ctx, quiet: newGroup(ctx), greedy: newGroup(ctx)}
 
 	options.Members = cmp.Or(s.members, *members)
-	options.MemoryBytes = cmp.Or(s.memoryBytes, 512*MiB)
+	options.MemoryBytes = cmp.Or(s.memoryBytes, options.MemoryBytes, 512*MiB)
 	options.RoundTrip = cmp.Or(s.roundTrip, *roundTrip)
 	options.FaultyLinks = s.relays
 	options.Disk = s.disk
@@ -71,7 +71,10 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	if r.cluster, err = cluster.Start(options); err != nil {
 		return nil, err
 	}
-	measure := []step{startQuietClients, applyLoad, heal, verifyClients}
+	measure := s.measure
+	if measure == nil {
+		measure = []step{startQuietClients, applyLoad, heal, verifyClients}
+	}
 	err = r.runSteps(slices.Concat([]step{awaitMembers}, s.prepare, measure))
 	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		r.failures.add("%v", err)

@@ -26,6 +26,7 @@ type scenario struct {
 
 	prepare []step // before the quiet clients start
 	load    []step // each begins a fault, or starts goroutines in run.greedy and sets goals
+	measure []step // replaces the quiet clients and the load
 }
 
 var scenarios = slices.Concat(loadScenarios, bystanderScenarios, faultScenarios)
@@ -166,19 +167,19 @@ func renewalBurst(through role) scenario {
 	}
 }
 
-func selectScenarios(patterns []string) (selected []scenario, err error) {
+func selectByName[T any](all []T, patterns []string, name func(T) string) (selected []T, err error) {
 	if len(patterns) == 0 {
-		return scenarios, nil
+		return all, nil
 	}
 	for _, pattern := range patterns {
 		before := len(selected)
-		for _, s := range scenarios {
-			if matches, _ := path.Match(pattern, s.name); matches {
+		for _, s := range all {
+			if matches, _ := path.Match(pattern, name(s)); matches {
 				selected = append(selected, s)
 			}
 		}
 		if len(selected) == before {
-			return nil, fmt.Errorf("no scenario matches %q; see --list, and put options before scenarios", pattern)
+			return nil, fmt.Errorf("nothing matches %q; see --list, and put options before scenarios", pattern)
 		}
 	}
 	return selected, nil

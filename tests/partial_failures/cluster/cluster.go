@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -34,10 +35,13 @@ type Cluster struct {
 	options Options
 	relays  []*relay
 	links   sync.Map
+	proxies atomic.Int64
 }
 
 // The member with index i listens on these ports plus i.
 const clientPort, peerPort, relayPort = 12370, 12380, 12390
+
+const proxyPort = 12400
 
 // Each process has its own loopback address, so tests that run at the same time never compete for a port.
 var host = net.IPv4(127, byte(128+os.Getpid()>>16), byte(os.Getpid()>>8), byte(os.Getpid()))

@@ -114,22 +114,23 @@ func await(delay *atomic.Int64) {
 	}
 }
 
-// The buffers of FUSE are not aligned for O_DIRECT.
+// The buffers of FUSE are not aligned for O_DIRECT. For O_SYNC and O_DSYNC, the kernel calls Fsync.
 func (d *Disk) Create(cancel <-chan struct{}, in *fuse.CreateIn, name string, out *fuse.CreateOut) fuse.Status {
-	in.Flags &^= syscall.O_DIRECT
+	in.Flags &^= syscall.O_DIRECT | syscall.O_SYNC
 	defer func() { d.files.Store(out.NodeId, true) }()
 	return d.RawFileSystem.Create(cancel, in, name, out)
 }
 
 func (d *Disk) Open(cancel <-chan struct{}, in *fuse.OpenIn, out *fuse.OpenOut) fuse.Status {
-	in.Flags &^= syscall.O_DIRECT
+	in.Flags &^= syscall.O_DIRECT | syscall.O_SYNC
 	d.files.Store(in.NodeId, true)
 	return d.RawFileSystem.Open(cancel, in, out)
 }
 
-func (d *Disk) Fsync(cancel <-chan struct{}, in *fuse.FsyncIn) fuse.Status {
+// Fsync does not reach the real disk, where other tests would add stalls of their own. No scenario cuts the power.
+func (d *Disk) Fsync(<-chan struct{}, *fuse.FsyncIn) fuse.Status {
 	await(&d.syncDelay)
-	return d.RawFileSystem.Fsync(cancel, in)
+	return fuse.OK
 }
 
 func (d *Disk) Read(cancel <-chan struct{}, in *fuse.ReadIn, buffer []byte) (fuse.ReadResult, fuse.Status) {

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"quorate.dev/tests/partial_failures/cluster"
+)
+
+// A fault is either much shorter than these limits, or clearly longer. So no outcome hinges on a second.
+const (
+	matrixTTL   = 20 * time.Second // clients renew after a third of it
+	callTimeout = 15 * time.Second
+)
+
+// A fault is one run of the client matrix. It hits the target: a follower, which all clients use.
+type fault struct {
+	name        string
+	description string
+	inject      func(*matrixRun) error // returns when the fault should end
+	hitsAll     bool
+	largeLists  bool // the store has 25 MB, and the clients list 500 kB
+	long        bool // the clients call half as often
+}
+
+var faults = []fault{
+	{name: "none", description: "no fault", inject: func(m *matrixRun) error { return m.wait(5 * time.Second) }},
+	stall(3 * time.Second),
+	stall(6 * time.Second),
+	stall(30 * time.Second),
+	{name: "cut-one", description: "the member is cut off from its peers for 30 s", inject: cutTarget, long: true},
+	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, long: true, hitsAll: true},
+	{name: "restart", description: "the member gets SIGTERM, and starts 3 s after its exit", inject: restartTarget},
+	{
+		name:        "slow-reader",
+		description: "another client reads a JSON list of 25 MB at 500 kB/s, for 25 s",
+		inject:      readSlowly, largeLists: true, long: true,
+	},
+	{
+		name:        "paused-client",
+		description: "another client at the same address starts 20 lists of 25 MB, and is paused for 25 s",
+		inject:      pauseClient, largeLists: true, long: true,
+	},
+	{name: "large-event", description: "all clients and 2,000 other watchers get an event of 100 kB", inject: sendLargeEvent},
+}
+
+func stall(length time.Duration) fault {
+	return fault{
+		name:        fmt.Sprint("stall-", length),
+		description: fmt.Sprintf("the member's syncs hang for %.0f s", length.Seconds()),
+		long:        length > callTimeout,
+		inject: func(m *matrixRun) error {
+			m.target.Disk.DelaySyncs(cluster.Forever)
+			return m.wait(length)
+		},
+	}
+}
+
+func (m *matrixRun) wait(length time.Duration) error {
+	sleep(m.ctx, length)
+	return m.ctx.Err()
+}
+
+func (m *matrixRun) isolate(member *cluster.Member) {
+	for _, peer := range m.cluster.Members {
+		cut(m.run, m.cluster.Link(member, peer))
+		cut(m.run, m.cluster.Link(peer, member))
+	}
+}
+
+func cutTarget(m *matrixRun) error {
+	m.isolate(m.target)
+	return m.wait(30 * time.Second)
+}
+
+// No lease expires without a leader, but clients give up by their own clocks: Go after one TTL, and Node.js after two.
+func cutAll(m *matrixRun) error {
+	for _, member := range m.cluster.Members {
+		m.isolate(member)
+	}
+	return m.wait(25 * time.Second)
+}
+
+func restartTarget(m *matrixRun) error { return m.target.Restart(m.ctx, 3*time.Second) }
+
+func readSlowly(m *matrixRun) error {
+	wait := func(*run, *cluster.Member) error { return m.wait(25 * time.Second) }
+	return besideSlowReader(openJSONList, 25*MB, wait)(m.run, m.target)
+}
+
+func pauseClient(m *matrixRun) error {
+	if err := pauseDuringLists(quietHost)(m.run, m.target); err != nil {
+		return err
+	}
+	return m.wait(25 * time.Second)
+}
+
+func sendLargeEvent(m *matrixRun) error {
+	if err := manyStreams.run(m.run, m.target); err != nil {
+		return err
+	}
+	m.nextPadding.Store(100 * kB)
+	if err := m.await(m.checkGoals); err != nil {
+		return err
+	}
+	return m.wait(3 * time.Second)
+}

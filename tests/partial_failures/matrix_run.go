@@ -1,0 +1,213 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"quorate.dev/tests/partial_failures/cluster"
+)
+
+// The values of this key count from 1.
+const watchedKey = "/watched"
+
+// A matrixRun has all clients on all routes, during one fault of one server.
+type matrixRun struct {
+	*run
+	fault   fault
+	clients []*matrixClient
+	dir     string // for logs
+
+	target      *cluster.Member
+	others      []*cluster.Member
+	balancer    string
+	cells       []*cell
+	faultBegun  atomic.Bool
+	lastEvent   atomic.Int64
+	nextPadding atomic.Int64 // spaces that the next event gets
+
+	result *matrixResult // nil unless the run was completed
+}
+
+func (m *matrixRun) asScenario() scenario {
+	s := scenario{name: m.fault.name, members: 3, disk: cluster.DelayedDisk, relays: true, measure: []step{m.measure}}
+	s.prepare = []step{fillWith(pagePrefix, 10, 100, 10)}
+	if m.fault.largeLists {
+		s.prepare = []step{fill(pagePrefix, pageBytes), fill(listPrefix, 25*MB)}
+	}
+	return s
+}
+
+func (m *matrixRun) measure(r *run) (err error) {
+	m.run = r
+	if m.target, err = r.findMember(follower); err != nil {
+		return err
+	}
+	m.others = slices.DeleteFunc(slices.Clone(r.cluster.Members), func(o *cluster.Member) bool { return o == m.target })
+	r.admin = r.newClient(greedyHost, m.others...)
+	r.quiet.repeat(250*time.Millisecond, m.writeEvent)
+	if err := m.startBalancer(); err != nil {
+		return err
+	}
+	if err := m.startCells(); err != nil {
+		return err
+	}
+	before, err := m.awaitTargetFollows()
+	if err != nil {
+		return err
+	}
+	if err := m.injectFault(); err != nil {
+		return err
+	}
+	return m.judgeCells(before.Revision, before.RaftTerm)
+}
+
+// writeEvent writes each number exactly once, even if a transaction that timed out is applied later.
+func (m *matrixRun) writeEvent(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	last := m.lastEvent.Load()
+	put := clientv3.OpPut(watchedKey, fmt.Sprint(last+1)+strings.Repeat(" ", int(m.nextPadding.Swap(0))))
+	if _, err := m.admin.Txn(ctx).If(clientv3.Compare(clientv3.Version(watchedKey), "=", last)).Then(put).Commit(); err == nil {
+		m.lastEvent.Add(1)
+	}
+}
+
+func (m *matrixRun) startCells() error {
+	for _, client := range m.clients {
+		for _, way := range routes {
+			name := cellName(client.name, way)
+			log, err := os.Create(filepath.Join(m.dir, name+".log"))
+			if err != nil {
+				return err
+			}
+			m.closers = append(m.closers, log)
+			m.cells = append(m.cells, &cell{
+				client: client, route: way, name: name, endpoints: m.endpointsFor(way), log: log, lost: losses{},
+				keys: map[asset]string{assetLease: "/leases/" + name, assetLock: "/locks/" + name},
+			})
+		}
+	}
+	return m.forEachCell(m.startCell)
+}
+
+func (m *matrixRun) forEachCell(call func(*cell) error) error {
+	return forEach(len(m.cells), len(m.cells), func(i int) error {
+		if err := call(m.cells[i]); err != nil {
+			return fmt.Errorf("%s: %w", m.cells[i].name, err)
+		}
+		return nil
+	})
+}
+
+// The suite holds this lock until the fault has ended, and the client waits for it.
+func (c *cell) queue() string { return "/queues/" + c.name }
+
+func (c *cell) queueHolder() string { return c.queue() + "/holder" }
+
+func (m *matrixRun) do(request clientv3.Op) error {
+	return retry(m.ctx, func(ctx context.Context) error {
+		_, err := m.admin.Do(ctx, request)
+		return err
+	})
+}
+
+// startCell returns when the client has all its assets.
+func (m *matrixRun) startCell(c *cell) error {
+	if err := m.do(clientv3.OpPut(c.queueHolder(), "")); err != nil {
+		return err
+	}
+	begin := time.Now()
+	if err := c.client.start(m, c); err != nil {
+		return err
+	}
+	for err := m.checkStarted(c); err != nil; err = m.checkStarted(c) {
+		if m.wait(time.Second) != nil || len(c.losses()) > 0 {
+			return fmt.Errorf("did not start: %w; %v", err, c.losses())
+		}
+	}
+	if err := m.openOtherEndpoints(c); err != nil {
+		return err
+	}
+	if len(c.endpoints) > 1 { // gRPC's backoff has grown while they were closed
+		sleep(m.ctx, min(3*time.Second+time.Since(begin), 15*time.Second))
+	}
+	for !c.pollCalls() {
+		if m.wait(250*time.Millisecond) != nil {
+			return fmt.Errorf("its calls fail before the fault: %v", c.losses())
+		}
+	}
+	c.forgetFailedCalls()
+	return nil
+}
+
+func (m *matrixRun) checkStarted(c *cell) error {
+	if c.has(assetWatch) && c.lastEvent.Load() == 0 {
+		return errors.New("its watch has no event")
+	}
+	counts := map[string]int64{c.keys[assetLease]: 1, c.keys[assetLock]: 1}
+	if c.has(assetQueue) {
+		counts[c.queue()] = 2
+	}
+	for prefix, count := range counts {
+		if keys, err := m.getPrefix(m.admin, prefix); err != nil || keys.Count < count {
+			return errors.Join(fmt.Errorf("it has no key in %s", prefix), err)
+		}
+	}
+	return nil
+}
+
+// awaitTargetFollows undoes an election that the start of the clients may have caused on a busy machine.
+func (m *matrixRun) awaitTargetFollows() (header *pb.ResponseHeader, err error) {
+	client := m.newClient(greedyHost, m.target)
+	err = retry(m.ctx, func(ctx context.Context) error {
+		other, err := m.admin.Get(ctx, watchedKey)
+		if err != nil {
+			return err
+		}
+		header = other.Header
+		status, err := client.Status(ctx, m.target.ClientURL)
+		if err != nil || status.Leader != status.Header.MemberId {
+			return err
+		}
+		_, err = client.MoveLeader(ctx, header.MemberId)
+		return errors.Join(errors.New("the target is the leader"), err)
+	})
+	return header, err
+}
+
+// injectFault begins calls at fixed times of the fault, whether or not the earlier ones have ended. The first begins
+// after a second. So none races with the fault, and a stall of 6 s stays 2 s below the servers' request timeout.
+func (m *matrixRun) injectFault() error {
+	for _, c := range m.cells {
+		if lost := c.losses(); len(lost) > 0 {
+			return fmt.Errorf("%s has losses before the fault: %v", c.name, lost)
+		}
+		c.logf("the fault begins")
+		defer c.logf("the fault has ended")
+	}
+	pause := 1600 * time.Millisecond
+	if m.fault.long {
+		pause *= 2
+	}
+	m.faultBegun.Store(true)
+	m.greedy.Go(func() {
+		for sleep(m.greedy.ctx, time.Second); m.greedy.ctx.Err() == nil; sleep(m.greedy.ctx, pause) {
+			for _, c := range m.cells {
+				c.beginCall()
+			}
+		}
+	})
+	defer m.greedy.stop()
+	defer m.cluster.Heal()
+	return m.fault.inject(m)
+}
