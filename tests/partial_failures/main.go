@@ -98,7 +98,7 @@ func parseCommandLine() (selection, error) {
 
 // The script "run" sets both environment variables.
 func findProgram() (string, error) {
-	if *server == "quorate" {
+	if *server == "quorate" || *useMatrix {
 		return exec.LookPath(os.Getenv("QUORATE_BIN") + "/quorate-server")
 	}
 	dir, err := runScript("tests/peers/install-etcd", etcdVersion)

@@ -28,8 +28,8 @@ func matrixPath(name string) string {
 }
 
 func selectMatrix(patterns []string) (x matrix, err error) {
-	if *server != "quorate" || *useTLS || *members != 3 {
-		return x, errors.New("--matrix cannot be combined with --server, --tls or --members")
+	if *useTLS || *members != 3 {
+		return x, errors.New("--matrix cannot be combined with --tls or --members")
 	}
 	if x.faults, err = selectByName(faults, patterns, func(f fault) string { return f.name }); err != nil {
 		return x, err
@@ -85,6 +85,10 @@ func (x matrix) runAll(ctx context.Context, options cluster.Options) (err error)
 	var comparisons []comparison
 	for _, f := range x.faults {
 		etcd, etcdErr := measureOrReuse(ctx, "etcd", f, x.judges(), etcdOptions)
+		if *server == "etcd" && ctx.Err() == nil { // only records the results, for --reuse
+			err = errors.Join(err, etcdErr)
+			continue
+		}
 		quorate, quorateErr := measureOrReuse(ctx, "quorate", f, x.clients, options)
 		if err = errors.Join(err, etcdErr, quorateErr); ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())

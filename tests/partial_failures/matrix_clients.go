@@ -73,7 +73,9 @@ func findQuoratectl() (string, error) { return filepath.Abs(os.Getenv("QUORATE_B
 func (m *matrixRun) command(c *cell, words ...string) *exec.Cmd {
 	cmd := exec.CommandContext(m.quiet.ctx, words[0], words[1:]...)
 	cmd.Dir = c.client.dir
-	cmd.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(c.client.dir, "packages"), "no_proxy=*", "http_proxy=", "https_proxy=")
+	cmd.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(c.client.dir, "packages"),
+		"PYTHONDONTWRITEBYTECODE=", // compiling would take most of each start
+		"no_proxy=*", "http_proxy=", "https_proxy=")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	return cmd
 }
