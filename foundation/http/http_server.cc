@@ -201,7 +201,7 @@ void HttpServer::SetKeepAlive(bool enabled) {
   }
   if (enabled) return;
   for (const auto& session : impl_->Sessions()) {
-    session->connection()->loop().Post([session] { session->connection()->Close(); });
+    session->connection()->loop().Post([session] { session->DisableKeepAlive(); });
   }
 }
 

@@ -85,8 +85,8 @@ class HttpServer {
   // Call on the loop of the connection.
   void Serve(std::shared_ptr<net::Connection> connection, std::string_view already_read = {});
 
-  // Switching it off closes all connections now, and later ones after their first response. Any
-  // thread.
+  // While it is off, each connection is closed after its next response, which says so. No request
+  // is interrupted. Any thread.
   void SetKeepAlive(bool enabled);
 
   // Closes idle connections now, busy ones after their answer, and all that remain after

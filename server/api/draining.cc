@@ -5,28 +5,36 @@
 
 #include "proto/rpc.pb.h"
 #include "server/apply/check.h"
+#include "server/quota/write_cost.h"
 
 namespace quorate::server::api {
 namespace {
 
-// Beginnings of paths.
+constexpr std::string_view kRangeMethod = "/etcdserverpb.KV/Range";
+constexpr std::string_view kWatchMethod = "/etcdserverpb.Watch/Watch";
+constexpr std::string_view kKeepAliveMethod = "/etcdserverpb.Lease/LeaseKeepAlive";
+
+// Path prefixes of the calls that no other member can answer.
 constexpr auto kAboutThisMember = std::to_array<std::string_view>(
     {"/etcdserverpb.Maintenance/Defragment", "/etcdserverpb.Maintenance/Hash",
-     "/etcdserverpb.Maintenance/MoveLeader", "/etcdserverpb.Maintenance/Snapshot",
-     "/quoratepb.Diagnostics/KeySpace"});
-constexpr auto kAdministration =
-    std::to_array<std::string_view>({"/etcdserverpb.Auth/", "/etcdserverpb.Cluster/",
-                                     "/etcdserverpb.KV/Compact", "/etcdserverpb.Maintenance/"});
-// etcd's clients repeat these after Unavailable, so they can be told the reason.
-constexpr auto kRepeatedByClients = std::to_array<std::string_view>(
-    {"/etcdserverpb.Auth/Authenticate", "/etcdserverpb.Cluster/MemberList",
-     "/etcdserverpb.KV/Range", "/etcdserverpb.Lease/", "/etcdserverpb.Maintenance/",
+     "/etcdserverpb.Maintenance/MoveLeader", "/etcdserverpb.Maintenance/Status", "/grpc.health.",
      "/quoratepb.Diagnostics/"});
 
-template <std::size_t N>
-bool BeginsWithAny(std::string_view path, const std::array<std::string_view, N>& beginnings) {
-  return std::ranges::any_of(beginnings,
-                             [path](std::string_view one) { return path.starts_with(one); });
+// After Unavailable with exactly this text, etcd's Go client retries any call, even a write, up to
+// 100 times. After REFUSED_STREAM it would retry a write only once.
+constexpr std::string_view kRetriedByGoClient = "there is no connection available";
+
+enum class ClientLibrary : std::uint8_t { kEtcdGo, kQuorate, kUnknown };
+
+// The Go client sets client-api-version in the interceptor that also retries.
+ClientLibrary LibraryOf(std::string_view api_version, std::string_view user_agent) {
+  if (api_version.empty()) return ClientLibrary::kUnknown;
+  if (user_agent.find("grpc-go/") != std::string_view::npos) return ClientLibrary::kEtcdGo;
+  return user_agent.starts_with("grpc-c++/") ? ClientLibrary::kQuorate : ClientLibrary::kUnknown;
+}
+
+ClientLibrary LibraryOf(const rpc::Call& call) {
+  return LibraryOf(call.metadata("client-api-version"), call.metadata("user-agent"));
 }
 
 // Gate has already looked into a Range.
@@ -41,36 +49,62 @@ bool IsSerializableRead(rpc::UnaryCall& call) {
          list.ParseFromString(call.request()) && !list.linearizable();
 }
 
-bool IsStillServed(const fitness::Verdict& verdict, const rpc::Call& call, Served served) {
-  if (!verdict.drains || served == Served::kAlways || call.path().starts_with("/grpc.health."))
-    return true;
-  if (verdict.loop_blocked) return false;
-  if (served == Served::kByAnyMember || BeginsWithAny(call.path(), kAboutThisMember)) return true;
-  // An administrator must be able to log in to free the space.
-  return verdict.unfit == UnfitReason::kDiskFull && BeginsWithAny(call.path(), kAdministration);
+bool NeedsDiskSpace(rpc::UnaryCall& call) {
+  if (call.path() == "/etcdserverpb.KV/Txn")
+    return !quota::PutsOf(apply::RequestField::kTxn, call.request()).empty();
+  return call.path() == "/etcdserverpb.KV/Put" || call.path() == "/etcdserverpb.Lease/LeaseGrant";
+}
+
+bool RefusesCall(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served served) {
+  if (!verdict.refuses || served == Served::kAlways) return false;
+  // These would fail here for any client, with an error that none retries.
+  if (verdict.unfit == UnfitReason::kDiskFull) return NeedsDiskSpace(call);
+  if (LibraryOf(call) == ClientLibrary::kUnknown) return false;
+  const auto matches = [&call](std::string_view prefix) { return call.path().starts_with(prefix); };
+  if (std::ranges::any_of(kAboutThisMember, matches)) return false;
+  if (call.path() == "/etcdserverpb.Lease/LeaseTimeToLive") return !verdict.reaches_leader;
+  return verdict.loop_blocked || (served != Served::kByAnyMember && !IsSerializableRead(call));
+}
+
+// Whether the member cannot answer this read or stream, and its client would start it again.
+bool IsResumedElsewhere(const fitness::Verdict& verdict, ClientLibrary client,
+                        std::string_view path) {
+  if (!verdict.refuses || verdict.unfit == UnfitReason::kDiskFull) return false;
+  if (client == ClientLibrary::kUnknown) return false;
+  if (path == kKeepAliveMethod) return !verdict.reaches_leader;
+  return path == kWatchMethod || path == kRangeMethod ||
+         (path == "/etcdserverpb.KV/RangeStream" && client == ClientLibrary::kQuorate);
 }
 
 }  // namespace
 
 bool TurnAway(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served served) {
-  if (IsStillServed(verdict, call, served) || (!verdict.loop_blocked && IsSerializableRead(call)))
-    return false;
-  if (BeginsWithAny(call.path(), kRepeatedByClients)) {
+  if (!RefusesCall(verdict, call, served)) return false;
+  if (call.path() == kRangeMethod) {
     call.Fail(UnfitError(*verdict.unfit));
+  } else if (LibraryOf(call) == ClientLibrary::kEtcdGo) {
+    call.Fail({Code::kUnavailable, std::string(kRetriedByGoClient)});
   } else {
     call.Refuse(UnfitError(*verdict.unfit));
   }
   return true;
 }
 
-bool TurnAway(const fitness::Verdict& verdict, rpc::Stream& stream, Served served) {
-  if (IsStillServed(verdict, stream, served)) return false;
+bool TurnAway(const fitness::Verdict& verdict, rpc::Stream& stream) {
+  if (!IsResumedElsewhere(verdict, LibraryOf(stream), stream.path())) return false;
   stream.Finish(UnfitError(*verdict.unfit));
   return true;
 }
 
-bool IsInterruptedByDraining(std::string_view path) {
-  return !BeginsWithAny(path, kAboutThisMember);
+bool IsInterrupted(const fitness::Verdict& before, const fitness::Verdict& verdict,
+                   const rpc::RequestHeaders& call) {
+  const ClientLibrary client = LibraryOf(call.Get("client-api-version"), call.Get("user-agent"));
+  if (!IsResumedElsewhere(verdict, client, call.path())) return false;
+  // An idle watch resumes at an old revision, which may be compacted. A short fault is not worth
+  // that risk, unless the client has asked not to stay on a member without a leader.
+  if (call.path() == kWatchMethod) return verdict.prolonged || call.Get("hasleader") == "true";
+  // Reads are interrupted only once, or a slow member would never finish one.
+  return call.path() == kKeepAliveMethod || (call.path() == kRangeMethod && !before.drains);
 }
 
 }  // namespace quorate::server::api

@@ -9,7 +9,7 @@
 // data; the call is counted; a call that demands a leader (metadata `hasleader`) is refused while
 // there is none (for streams, see leader_watch.h); then comes the user who calls, if authentication
 // is on. A read-only member refuses every change before it asks who calls (read_only.h), and an
-// unfit one turns most calls away (draining.h).
+// unfit one turns some calls away (draining.h).
 //
 // Ownership: borrows the router; the context must outlive the last call.
 // Thread: registration before the router is used; handlers on their connection's loop. Those that

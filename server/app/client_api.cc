@@ -63,7 +63,8 @@ ClientApi::ClientApi(const Parts& parts)
                                     .clock = parts.clock,
                                     .client_servers = parts.ports->client_servers(),
                                     .peer_tls = parts.tls.to_peers,
-                                    .election_timeout = parts.election_timeout});
+                                    .election_timeout = parts.election_timeout,
+                                    .may_drain = parts.drain_clients});
   Register(*parts.ports, *parts.counters, parts.tls);
   if (parts.gateway) RegisterGateway(*parts.ports, *parts.gateway);
   RegisterEtcd2(*parts.ports, parts.discovery_service);

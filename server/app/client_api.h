@@ -41,6 +41,7 @@ class ClientApi {
     std::string data_dir;
     std::chrono::nanoseconds request_timeout;
     std::chrono::nanoseconds election_timeout;
+    bool drain_clients;
     const io::Clock* clock;
     io::Disk* disk;
     listeners::Ports* ports;

@@ -272,6 +272,7 @@ void Server::Impl::MakeApi(const boot::Boot& boot) {
                        .data_dir = options.data_dir,
                        .request_timeout = NodeOptions(options, budget).request_timeout(),
                        .election_timeout = options.election_timeout,
+                       .drain_clients = options.drain_clients,
                        .clock = &clock,
                        .disk = &disk,
                        .ports = ports.get(),

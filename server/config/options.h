@@ -139,6 +139,7 @@ struct Options {
   bool guard_etcd = false;       // check whether etcd may start with these options, and end
   bool plaintext_peers = false;  // https:// URLs for members take plaintext too, while it is needed
   bool read_only = false;        // clients may change nothing, and no lease runs out
+  bool drain_clients = true;     // an unfit member asks its clients to use other members
   std::uint64_t disk_reserve_bytes = 64 << 20;        // 0: none
   std::uint64_t cache_bytes = 0;                      // 0: by the memory limit
   std::uint64_t max_write_response_bytes = 64 << 20;  // 1 to 2 GiB less one

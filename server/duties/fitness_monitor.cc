@@ -9,15 +9,11 @@
 namespace quorate::server::duties {
 namespace {
 
-bool InterruptsNothing(std::string_view /*path*/) {
-  return false;
-}
-
 void LogVerdict(const fitness::Verdict& verdict) {
-  if (!verdict.unfit) return log::Info("this member is no longer unfit, and accepts all clients");
-  log::Warn(verdict.drains
-                ? "this member is unfit; sending its clients to other members"
-                : "this member is unfit; keeping its clients, because no majority is fit",
+  if (!verdict.unfit) return log::Info("this member is no longer unfit");
+  log::Warn(verdict.drains ? "this member is unfit; asking its clients to use other members"
+                           : "this member is unfit; keeping its clients, because no majority is "
+                             "fit or draining is off",
             {{"reason", UnfitName(*verdict.unfit)}, {"detail", UnfitExplanation(*verdict.unfit)}});
 }
 
@@ -26,7 +22,7 @@ void LogVerdict(const fitness::Verdict& verdict) {
 FitnessMonitor::FitnessMonitor(Parts parts)
     : parts_(std::move(parts)),
       peers_(std::make_unique<peerclient::PeerClient>(loop_, parts_.peer_tls)),
-      judge_(parts_.context->identity.member, parts_.election_timeout) {
+      judge_(parts_.context->identity.member, parts_.election_timeout, parts_.may_drain) {
   peers_->SetCluster(parts_.context->identity.cluster, parts_.context->identity.member);
   loop_.Start();
 }
@@ -87,12 +83,16 @@ void FitnessMonitor::Publish(const fitness::Decision& decision) const {
   const fitness::Verdict before = parts_.context->fitness.verdict();
   const fitness::Verdict& verdict = decision.verdict;
   parts_.context->fitness.Publish(verdict, decision.report);
+  if (verdict == before) return;
   for (rpc::Server* server : parts_.client_servers) {
-    if (before.drains && !verdict.drains) server->EndShedding();
-    if (before.drains || !verdict.drains) continue;
-    const bool calls_finish = verdict.unfit == UnfitReason::kDiskFull;
-    server->BeginShedding(api::UnfitError(*verdict.unfit),
-                          calls_finish ? InterruptsNothing : api::IsInterruptedByDraining);
+    server->SetShedding(verdict.refuses);
+    // If all members are cut off, none is ready, and a load balancer accepts no new connection.
+    if (verdict.has_fit_peer != before.has_fit_peer) server->SetKeepAlive(!verdict.has_fit_peer);
+    if (!verdict.refuses) continue;
+    server->Interrupt(api::UnfitError(*verdict.unfit),
+                      [before, verdict](const rpc::RequestHeaders& call) {
+                        return api::IsInterrupted(before, verdict, call);
+                      });
   }
   if (verdict.unfit != before.unfit || verdict.drains != before.drains) LogVerdict(verdict);
 }

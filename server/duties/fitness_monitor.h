@@ -30,6 +30,7 @@ class FitnessMonitor {
     std::vector<rpc::Server*> client_servers;
     std::shared_ptr<tls::TlsClient> peer_tls;
     fitness::Duration election_timeout;
+    bool may_drain;
   };
 
   explicit FitnessMonitor(Parts parts);

@@ -8,6 +8,7 @@ namespace {
 constexpr Duration kLimitMin = std::chrono::seconds(2);
 // In multiples of the limit.
 constexpr int kRecoveryPeriod = 2;
+constexpr int kProlongedFault = 3;        // just below the request timeout
 constexpr int kStallWithoutMajority = 3;  // a hiccup of shared storage is not worth a verdict
 constexpr int kReadGrace = 4;             // a job has many reads, and no write waits for it
 constexpr int kTransferPause = 5;         // a transfer holds up all writes
@@ -17,8 +18,8 @@ constexpr std::size_t kLagSamplesMax = 64;
 
 }  // namespace
 
-Judge::Judge(MemberId self, Duration election_timeout)
-    : self_(self), limit_(std::max(kLimitMin, 2 * election_timeout)) {}
+Judge::Judge(MemberId self, Duration election_timeout, bool may_drain)
+    : self_(self), limit_(std::max(kLimitMin, 2 * election_timeout)), may_drain_(may_drain) {}
 
 Duration Judge::Lag::Update(Instant now, LogIndex known, LogIndex applied) {
   if (unapplied_.size() < kLagSamplesMax) unapplied_.emplace_back(known, now);
@@ -32,8 +33,8 @@ Decision Judge::Step(Instant now, const Vitals& vitals, const std::vector<Member
   Decision decision;
   decision.ask = UpdatePeers(now, voters, symptom || verdict_.drains);
   verdict_ = Decide(now, symptom, majority);
-  verdict_.loop_blocked = verdict_.unfit && vitals.since_turn >= limit_ / 2;
-  decision.verdict = verdict_;
+  if (std::exchange(applied_, vitals.applied) != vitals.applied) applied_at_ = now;
+  decision.verdict = Detail(now, vitals, symptom);
   decision.report = {
       .troubled = symptom || verdict_.unfit || leaderless_since_ || now < slow_until_,
       .disk_full = vitals.disk_full,
@@ -108,6 +109,21 @@ Verdict Judge::Decide(Instant now, const std::optional<Symptom>& symptom, std::s
   const bool stalls =
       symptom->reason == UnfitReason::kDiskStalled || symptom->reason == UnfitReason::kLoopBlocked;
   return stalls ? Verdict{.unfit = symptom->reason} : Verdict();
+}
+
+Verdict Judge::Detail(Instant now, const Vitals& vitals,
+                      const std::optional<Symptom>& symptom) const {
+  Verdict verdict = verdict_;
+  verdict.drains = verdict.drains && may_drain_;
+  verdict.loop_blocked = verdict.unfit && vitals.since_turn >= limit_ / 2;
+  if (!verdict.drains || !symptom || symptom->age < limit_) return verdict;
+  const bool is_full = symptom->reason == UnfitReason::kDiskFull;
+  verdict.prolonged = symptom->age >= kProlongedFault * limit_;
+  verdict.refuses = is_full || verdict.prolonged || now - applied_at_ >= limit_ / 2;
+  verdict.has_fit_peer = !FitPeers().empty();
+  verdict.reaches_leader = symptom->reason == UnfitReason::kDiskStalled && !verdict.loop_blocked &&
+                           !leaderless_since_ && vitals.leader != self_;
+  return verdict;
 }
 
 std::set<MemberId> Judge::FitPeers() const {

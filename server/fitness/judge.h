@@ -6,6 +6,9 @@
 // if a majority without it is not troubled. Members that are equally slow are all troubled before
 // the first reaches the limit, so none of them drains.
 //
+// It refuses calls only while it applies nothing, or lags so far that they would time out. When the
+// symptom has gone it serves at once, but stays unready for a recovery period.
+//
 // A voter that does not respond may be stalled, or this member may be cut off from it. It counts as
 // fit only if this member's own disk and loop work, or if a fit voter follows it.
 //
@@ -52,7 +55,8 @@ class Judge {
  public:
   using Instant = io::Clock::Instant;
 
-  Judge(MemberId self, Duration election_timeout);
+  // Without `may_drain`, an unfit member only reports its reason and gives up the leadership.
+  Judge(MemberId self, Duration election_timeout, bool may_drain = true);
 
   Duration interval() const { return limit_ / 8; }
   Duration ask_timeout() const { return limit_ / 2; }
@@ -87,6 +91,7 @@ class Judge {
   std::optional<Symptom> FindSymptom(Instant now, const Vitals& vitals);
   std::vector<MemberId> UpdatePeers(Instant now, const std::vector<MemberId>& voters, bool asks);
   Verdict Decide(Instant now, const std::optional<Symptom>& symptom, std::size_t majority);
+  Verdict Detail(Instant now, const Vitals& vitals, const std::optional<Symptom>& symptom) const;
   std::set<MemberId> FitPeers() const;
   std::size_t CountPossiblyFit(bool may_be_cut_off) const;
   std::size_t CountWithRoom(Instant now) const;
@@ -94,6 +99,9 @@ class Judge {
 
   const MemberId self_;
   const Duration limit_;
+  const bool may_drain_;
+  LogIndex applied_;
+  Instant applied_at_{};
   Lag apply_lag_;
   Lag replication_lag_;
   std::optional<Instant> leaderless_since_;

@@ -12,8 +12,15 @@ namespace quorate::server::fitness {
 
 struct Verdict {
   std::optional<UnfitReason> unfit;
-  bool drains = false;        // it is unfit, and a fit majority may exist without it
+  // It is unfit or has just recovered, and a fit majority may exist without it. It is not ready.
+  bool drains = false;
   bool loop_blocked = false;  // it is unfit, and cannot even answer from its own data
+
+  // These are set only while it drains and still has the fault.
+  bool refuses = false;         // it is not merely slow, so clients that retry are turned away
+  bool prolonged = false;       // calls have waited for about as long as they can
+  bool has_fit_peer = false;    // one has responded; otherwise all members may be cut off
+  bool reaches_leader = false;  // only its disk is at fault, so it can forward lease renewals
 
   bool operator==(const Verdict&) const = default;
 };

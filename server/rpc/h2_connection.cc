@@ -486,9 +486,8 @@ void H2Connection::KeepaliveDue() {
 // Stops the connection in two steps, so that no call is lost. First the client gets a notice that
 // the connection will close, and a ping. When the answer to the ping comes, all streams that the
 // client opened before it saw the notice have arrived, and GOAWAY names the last of them. Calls in
-// flight may finish. A stream that the client keeps open (a watch, a keep-alive) would never end,
-// so it gets the messages queued for it and then an error that names the reason.
-void H2Connection::Drain() {
+// flight may finish.
+void H2Connection::GoAway() {
   if (draining_ != Draining::kNo || failed_) return;
   draining_ = Draining::kNoticed;
   nghttp2_submit_shutdown_notice(session_);
@@ -496,32 +495,38 @@ void H2Connection::Drain() {
   MarkDirty();
 }
 
-void H2Connection::Shed(const Error& reason, Server::Interrupts interrupts) {
-  Drain();
+// A stream that the client keeps open (a watch, a keep-alive) would never end, so it gets the
+// messages queued for it and then an error that names the reason.
+void H2Connection::Drain() {
+  stopping_ = true;
+  if (draining_ == Draining::kGoaway) return FinishDrain();
+  GoAway();
+}
+
+void H2Connection::Interrupt(const Error& reason, const Server::Interrupts& interrupts) {
   std::vector<std::shared_ptr<H2Stream>> ended;
   for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
-    if (stream->kind() == H2Stream::Kind::kHttp) {
-      stream->Reset();
-    } else if (stream->kind() != H2Stream::Kind::kPending &&
-               (stream->endless() || interrupts(stream->headers().path()))) {
-      ended.push_back(stream->links.self);
-    }
+    const bool is_grpc =
+        stream->kind() == H2Stream::Kind::kUnary || stream->kind() == H2Stream::Kind::kStreaming;
+    if (is_grpc && interrupts(stream->headers())) ended.push_back(stream->links.self);
   }
   for (const auto& stream : ended) stream->FailNow(reason.code, reason.message);
 }
 
 void H2Connection::FinishDrain() {
-  if (draining_ != Draining::kNoticed) return;
-  draining_ = Draining::kGoaway;
-  nghttp2_submit_goaway(session_, NGHTTP2_FLAG_NONE,
-                        nghttp2_session_get_last_proc_stream_id(session_), NGHTTP2_NO_ERROR,
-                        nullptr, 0);
+  if (draining_ == Draining::kNoticed) {
+    draining_ = Draining::kGoaway;
+    nghttp2_submit_goaway(session_, NGHTTP2_FLAG_NONE,
+                          nghttp2_session_get_last_proc_stream_id(session_), NGHTTP2_NO_ERROR,
+                          nullptr, 0);
+    MarkDirty();
+  }
+  if (!stopping_) return;
   std::vector<std::shared_ptr<H2Stream>> endless;
   for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
     if (stream->endless()) endless.push_back(stream->links.self);
   }
   for (const auto& stream : endless) stream->FailNow(Code::kUnavailable, kServerStopping);
-  MarkDirty();
 }
 
 }  // namespace quorate::server::rpc

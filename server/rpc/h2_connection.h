@@ -46,13 +46,15 @@ class H2Connection final : public net::ConnectionHandler,
   void Begin(std::string_view already_read);
   // Announces the end with a GOAWAY and a PING. The client's answer shows that all calls that it
   // began before have arrived, and leads to FinishDrain().
+  void GoAway();
+  // The same for a server that stops: FinishDrain() also ends the endless calls.
   void Drain();
   // Sends the last GOAWAY, and closes the connection when the last stream has ended.
   void FinishDrain();
-  // These two are for Server::BeginShedding.
-  void Shed(const Error& reason, Server::Interrupts interrupts);
+  // These two are for Server::Interrupt and Server::SetShedding.
+  void Interrupt(const Error& reason, const Server::Interrupts& interrupts);
   void NoteUnavailable() {
-    if (context_->shedding) Drain();
+    if (context_->shedding) GoAway();
   }
   void Close() { transport_->Close(); }
 
@@ -124,6 +126,7 @@ class H2Connection final : public net::ConnectionHandler,
   bool dirty_ = false;       // nghttp2 may have something to send
   bool in_session_ = false;  // nghttp2 reads or writes, so it cannot be asked for more now
   bool failed_ = false;
+  bool stopping_ = false;
   enum class Draining : std::uint8_t { kNo, kNoticed, kGoaway };  // what the client was sent
   Draining draining_ = Draining::kNo;
 

@@ -72,7 +72,7 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
 
   net::EventLoop& loop;
   OpenCalls open_calls;
-  std::atomic<bool> shedding{false};  // see Server::BeginShedding; any thread
+  std::atomic<bool> shedding{false};  // see Server::SetShedding; any thread
 
  private:
   bool HasLittleToSend();

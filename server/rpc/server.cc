@@ -94,7 +94,6 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   }
 
   void SetShedding(bool enabled) {
-    http.SetKeepAlive(!enabled);
     MutexLock lock(mutex);
     shedding = enabled;
     for (const auto& [loop, context] : contexts) context->shedding = enabled;
@@ -257,16 +256,22 @@ void Server::Drain(std::chrono::milliseconds patience) {
   }
 }
 
-void Server::BeginShedding(const Error& reason, Interrupts interrupts) {
-  impl_->SetShedding(true);
-  for (const auto& connection : impl_->Connections()) {
-    connection->context()->loop.Post(
-        [connection, reason, interrupts] { connection->Shed(reason, interrupts); });
-  }
+void Server::SetKeepAlive(bool enabled) {
+  impl_->http.SetKeepAlive(enabled);
+  if (enabled) return;
+  for (const auto& connection : impl_->Connections())
+    connection->context()->loop.Post([connection] { connection->GoAway(); });
 }
 
-void Server::EndShedding() {
-  impl_->SetShedding(false);
+void Server::SetShedding(bool enabled) {
+  impl_->SetShedding(enabled);
+}
+
+void Server::Interrupt(const Error& reason, const Interrupts& interrupts) {
+  for (const auto& connection : impl_->Connections()) {
+    connection->context()->loop.Post(
+        [connection, reason, interrupts] { connection->Interrupt(reason, interrupts); });
+  }
 }
 
 const ServerCounters& Server::counters() const {

@@ -15,12 +15,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "foundation/base/result.h"
 #include "foundation/http/http_server.h"
 #include "foundation/net/connection.h"
 #include "server/rpc/held_memory.h"
+#include "server/rpc/request_headers.h"
 #include "server/rpc/router.h"
 
 namespace quorate::server::rpc {
@@ -93,12 +95,17 @@ class Server {
   // everything. Blocks. REQUIRES: not called on a loop of the connections.
   void Drain(std::chrono::milliseconds patience);
 
-  // Sends clients to other servers, but stays open. All connections get a GOAWAY. Their endless
-  // calls fail with `reason`, and so do those whose path `interrupts` selects. Until EndShedding, a
-  // new connection gets a GOAWAY with its first Unavailable. Neither function blocks.
-  using Interrupts = bool (*)(std::string_view path);
-  void BeginShedding(const Error& reason, Interrupts interrupts);
-  void EndShedding();
+  // These move clients to other servers while this one stays open. None of them blocks.
+  //
+  // Switching it off asks clients to make their next call on a new connection, with a GOAWAY or
+  // "Connection: close". Running calls and streams go on.
+  void SetKeepAlive(bool enabled);
+  // While it is on, an HTTP/2 connection gets a GOAWAY with its first Unavailable, and a new one is
+  // accepted after a short delay. That limits the rate of a client's retries.
+  void SetShedding(bool enabled);
+  // Fails the running gRPC calls that `interrupts` selects, which is called on their loops.
+  using Interrupts = std::function<bool(const RequestHeaders&)>;
+  void Interrupt(const Error& reason, const Interrupts& interrupts);
 
   const ServerCounters& counters() const;
   const Router& router() const;  // also holds the counters of each method
