@@ -77,6 +77,7 @@ void ClientApi::EndWaitingCalls() {
   }
   context_.blocked_reads.Clear();
   context_.quotas.DropWaiting();
+  if (endless_json_ != nullptr) endless_json_->AbortAll();
 }
 
 void ClientApi::Stop() {
@@ -112,6 +113,7 @@ void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
 
 void ClientApi::RegisterGateway(listeners::Ports& ports, gateway::Options options) {
   options.request_pool = context_.memory.requests;
+  endless_json_ = options.endless;
   options.certificates_name_users = [this] {
     return context_.limits.client_cert_auth && context_.tokens->enabled();
   };

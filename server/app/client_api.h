@@ -80,8 +80,9 @@ class ClientApi {
   ServerEnvironment environment_;
   api::State context_;
   api::LeaderWatch leader_watch_;
-  std::optional<duties::FitnessMonitor> fitness_monitor_;  // made when context_ is complete
-  process::FairThreadPool passwords_{"passwords", 2};      // last, so it stops first
+  std::shared_ptr<gateway::EndlessRequests> endless_json_;  // null without the JSON API
+  std::optional<duties::FitnessMonitor> fitness_monitor_;   // made when context_ is complete
+  process::FairThreadPool passwords_{"passwords", 2};       // last, so it stops first
 };
 
 }  // namespace quorate::server::app

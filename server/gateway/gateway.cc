@@ -91,6 +91,8 @@ class Gateway {
 
   // The router, and so the method, outlives the request.
   void Call(CallStart start, const rpc::Router::Method& method, bool is_websocket) const {
+    const bool is_endless = method.endless || is_websocket || start.route->type->client_streaming();
+    if (is_endless && !options_.endless->Add(start.exchange)) return start.exchange->Abort();
     const std::size_t bytes_max = options_.message_bytes_max;
     const std::size_t json_bytes_max = bytes_max * kJsonBytesPerByte;
     if (start.route->type->client_streaming()) {

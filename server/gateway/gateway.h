@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <functional>
 
+#include "server/gateway/endless_requests.h"
 #include "server/rpc/router.h"
 
 namespace quorate::server::gateway {
@@ -31,6 +32,7 @@ struct Options {
   // name, so it rejects such clients, which would not get the permissions that they expect. Called
   // on any thread.
   std::function<bool()> certificates_name_users = [] { return false; };
+  std::shared_ptr<EndlessRequests> endless = std::make_shared<EndlessRequests>();
 };
 
 // Serves the paths below /v3/ and /v3beta/ at `pages` with the methods of `methods`, which must
