@@ -8,6 +8,11 @@
 namespace quorate::server::api {
 namespace {
 
+// An inner call requires no leader, and no client library retries it (draining.h).
+bool IsOnlyForOuterCall(std::string_view metadata) {
+  return metadata == "hasleader" || metadata == "user-agent";
+}
+
 class InnerCall final : public rpc::UnaryCall {
  public:
   using Answer = std::function<void(Result<std::string>)>;
@@ -19,12 +24,11 @@ class InnerCall final : public rpc::UnaryCall {
         answer_(std::move(answer)) {}
 
   std::string_view path() const override { return path_; }
-  // Only the outer call requires a leader.
   std::string_view metadata(std::string_view name) const override {
-    return name == "hasleader" ? std::string_view() : outer_->metadata(name);
+    return IsOnlyForOuterCall(name) ? std::string_view() : outer_->metadata(name);
   }
   bool has_metadata(std::string_view name) const override {
-    return name != "hasleader" && outer_->has_metadata(name);
+    return !IsOnlyForOuterCall(name) && outer_->has_metadata(name);
   }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override {
     return outer_->deadline();
@@ -33,13 +37,16 @@ class InnerCall final : public rpc::UnaryCall {
   const std::optional<tls::TlsPeer>& tls() const override { return outer_->tls(); }
   net::EventLoop& loop() const override { return outer_->loop(); }
 
-  // It continues after the client has disconnected, because it may be the request that cleans up.
+  // It continues after the client has disconnected, so that the waiter learns which key to delete.
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()> /*cancelled*/) override {}
 
   std::string& request() override { return request_; }
   void Reply(std::string message) override { Finish(std::move(message)); }
-  void Fail(Error error) override { Finish(Error{Code::kUnknown, std::move(error.message)}); }
+  void Fail(Error error) override {
+    if (!error.message.starts_with("quorate: ")) error.code = Code::kUnknown;
+    Finish(std::move(error));
+  }
 
  private:
   void Finish(Result<std::string> result) {

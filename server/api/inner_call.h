@@ -8,7 +8,8 @@
 // method that is registered for it, through api::Gate, with the metadata and the certificate of the
 // outer call. So it has exactly the client's permissions.
 //
-// Errors: the method's messages, all with the code Unknown: etcd's server loses the code here.
+// Errors: the method's. Those that etcd has too get the code Unknown, because etcd's server loses
+//   the code here. Quorate's own, such as an exceeded prefix quota, keep theirs.
 // Thread: any. The callback runs wherever the method responds: on any thread, possibly
 //   synchronously.
 #pragma once

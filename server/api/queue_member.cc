@@ -2,9 +2,32 @@
 
 #include <memory>
 
+#include "server/auth/tokens.h"
 #include "server/queue/waiter.h"
 
 namespace quorate::server::api {
+namespace {
+
+constexpr auto kDequeueRetryInterval = std::chrono::milliseconds(500);
+
+void ProposeDequeue(const State& state, std::string_view txn, std::string retry) {
+  const std::uint64_t id = state.node->NextRequestId();
+  state.node->Propose(
+      id, apply::MakeRequest(apply::RequestField::kTxn, txn, id, state.tokens->Root()),
+      [&state, retry = std::move(retry)](const Result<std::string>& applied) {
+        if (applied.ok()) return;
+        const std::string& error = applied.error().message;
+        if (error == errors::kStopped || error == errors::kRequestTooLarge) return;
+        state.environment->After(kDequeueRetryInterval,
+                                 [&state, retry] { ProposeDequeue(state, retry, retry); });
+      });
+}
+
+}  // namespace
+
+void QueueMember::CleanUp(queue::Dequeue dequeue) {
+  ProposeDequeue(state_, dequeue.first.SerializeAsString(), dequeue.retry.SerializeAsString());
+}
 
 void RespondAtFront(const Context& context, const CallPtr& call, queue::EnqueueRequest enqueue,
                     std::function<std::string(const queue::Front&)> encode) {

@@ -31,6 +31,7 @@ class QueueMember final : public queue::Member {
            Answer<etcdserverpb::LeaseGrantResponse> answer) override {
     AskOnLoop(request, std::move(answer));
   }
+  void CleanUp(queue::Dequeue dequeue) override;
   void Post(std::function<void()> task) override { state_.node->Post(std::move(task)); }
   watch::Hub& hub() override { return *state_.hub; }
 

@@ -111,10 +111,18 @@ Contender::Step Contender::Lost() {
   return enqueue_.election ? errors::ElectionNotLeader() : errors::SessionExpired();
 }
 
-std::optional<etcdserverpb::TxnRequest> Contender::Leave() {
+std::optional<Dequeue> Contender::Leave() {
   const Revision created = std::exchange(created_, Revision{});
   if (created == Revision{}) return std::nullopt;
-  return proto::MakeDequeueTxn(key_, created.value);
+  Dequeue dequeue{.first = proto::MakeDequeueTxn(key_, created.value), .retry = {}};
+  auto& none_is_older = *dequeue.retry.add_compare();
+  none_is_older.set_key(proto::QueuePrefix(enqueue_.name));
+  none_is_older.set_range_end(proto::QueueEnd(enqueue_.name));
+  none_is_older.set_target(etcdserverpb::Compare::CREATE);
+  none_is_older.set_result(etcdserverpb::Compare::GREATER);
+  none_is_older.set_create_revision(created.value - 1);
+  *dequeue.retry.add_failure()->mutable_request_txn() = dequeue.first;
+  return dequeue;
 }
 
 }  // namespace quorate::server::queue

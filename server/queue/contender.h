@@ -51,6 +51,14 @@ struct Deletion {
   Revision from;
 };
 
+// The requests that delete a client's key.
+struct Dequeue {
+  etcdserverpb::TxnRequest first;
+  // Spares a key that has reached the front. By the time of a retry, the client may have asked
+  // another member with the same lease, and hold the lock with this very key.
+  etcdserverpb::TxnRequest retry;
+};
+
 // The request for a new lease, when a client names none.
 etcdserverpb::LeaseGrantRequest NewLease();
 
@@ -70,8 +78,8 @@ class Contender {
   // can no longer be watched.
   Step FindPredecessor();
 
-  // Returns the request that deletes the client's key, or nullopt if it has none.
-  std::optional<etcdserverpb::TxnRequest> Leave();
+  // Returns nullopt if the client has no key.
+  std::optional<Dequeue> Leave();
 
  private:
   enum class Phase : std::uint8_t { kTaking, kProclaiming, kLooking, kConfirming };

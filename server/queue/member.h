@@ -1,6 +1,6 @@
 // Member: what a queue needs from the member that serves its client.
 //
-// The requests are made with the permissions of that client.
+// Ask makes its request with the permissions of that client.
 //
 // Thread: the raft+apply loop. Callbacks and tasks run there too, never synchronously.
 #pragma once
@@ -9,6 +9,7 @@
 
 #include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/queue/contender.h"
 #include "server/watch/hub.h"
 
 namespace quorate::server::queue {
@@ -26,6 +27,10 @@ class Member {
                    Answer<etcdserverpb::TxnResponse> answer) = 0;
   virtual void Ask(const etcdserverpb::LeaseGrantRequest& request,
                    Answer<etcdserverpb::LeaseGrantResponse> answer) = 0;
+
+  // Deletes a waiter's key on the member's own authority, since the client's token may have
+  // expired. It is retried until it is applied, even after this object is gone.
+  virtual void CleanUp(Dequeue dequeue) = 0;
 
   virtual void Post(std::function<void()> task) = 0;
   virtual watch::Hub& hub() = 0;

@@ -67,10 +67,8 @@ void Waiter::GiveUp() {
   Leave();
 }
 
-// If this fails, the key expires with its lease.
 void Waiter::Leave() {
-  const auto request = contender_.Leave();
-  if (request.has_value()) member_->Ask(*request, [](const Result<etcdserverpb::TxnResponse>&) {});
+  if (auto dequeue = contender_.Leave()) member_->CleanUp(std::move(*dequeue));
 }
 
 }  // namespace quorate::server::queue

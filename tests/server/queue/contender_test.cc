@@ -133,8 +133,8 @@ TEST(ContenderTest, DeletesItsKeyOnceAndOnlyIfItWasCreated) {
   contender.Answered(Taken(5, 2));
   const auto leave = contender.Leave();
   ASSERT_TRUE(leave.has_value());
-  EXPECT_EQ(leave->compare(0).create_revision(), 5);
-  EXPECT_EQ(leave->success(0).request_delete_range().key(), "jobs/a");
+  EXPECT_EQ(leave->first.compare(0).create_revision(), 5);
+  EXPECT_EQ(leave->first.success(0).request_delete_range().key(), "jobs/a");
   EXPECT_FALSE(contender.Leave().has_value());
 }
 
