@@ -234,7 +234,7 @@ spec:
                     'initial-election-tick-advance', 'log-format', 'log-outputs', 'log-rotation-config-json', 'logger',
                     'max-concurrent-streams', 'max-learners', 'max-snapshots', 'max-wals', 'memory-mlock', 'metrics',
                     'peer-crl-file', 'pre-vote', 'quorate-cache-bytes', 'quorate-discovery-service',
-                    'quorate-disk-reserve-bytes', 'quorate-lease-checkpoint-interval',
+                    'quorate-disk-reserve-bytes', 'quorate-drain-clients', 'quorate-lease-checkpoint-interval',
                     'quorate-max-write-response-bytes', 'quorate-prefix-metrics', 'quorate-shutdown-delay',
                     'raft-read-timeout', 'raft-write-timeout', 'snapshot-catchup-entries', 'socket-reuse-address',
                     'socket-reuse-port', 'stop-grpc-service-on-defrag', 'strict-reconfig-check', 'tls-max-version',

@@ -118,6 +118,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"quorate-client-cert-optional", FlagType::kBool, "spec.auth.clientCertificate"},
     {"quorate-discovery-service", FlagType::kBool},
     {"quorate-disk-reserve-bytes", FlagType::kNumber},
+    {"quorate-drain-clients", FlagType::kBool},
     {"quorate-expected-cluster-id", FlagType::kText, kOperator},
     {"quorate-forbid-bootstrap", FlagType::kBool, kOperator},
     {"quorate-guard-etcd", FlagType::kBool, kOperator},
