@@ -1,0 +1,92 @@
+"""What the clients of an unfit or stopping member keep."""
+import json
+import queue
+import signal
+import unittest
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
+
+from members import PATIENCE, MembersTest, eventually, http, install, isolate
+
+JSON_KEY = {"key": "aw=="}
+PUT_REQUEST = b"\x0a\x01k"
+WATCH_REQUEST = b"\x0a\x03" + PUT_REQUEST
+GO_METADATA = [("client-api-version", "3.6")]
+
+
+class DrainingTest(MembersTest):
+    def channel(self, user_agent="other"):
+        import grpc
+        return self.enterContext(grpc.insecure_channel("127.0.0.1:12379", [("grpc.primary_user_agent", user_agent)]))
+
+    def grpc_watch(self, channel, metadata=()):
+        requests = queue.Queue()
+        requests.put(WATCH_REQUEST)
+        self.addCleanup(requests.put, None)
+        watch = channel.stream_stream("/etcdserverpb.Watch/Watch")(iter(requests.get, None), 3 * PATIENCE, metadata)
+        next(watch)
+        return watch
+
+    def json_watch(self):
+        body = json.dumps({"create_request": JSON_KEY}).encode()
+        watch = self.enterContext(urllib.request.urlopen("http://127.0.0.1:12379/v3/watch", body, PATIENCE))
+        self.assertIn(b'"created":true', watch.readline())
+        return watch
+
+    def signal_others(self, number):
+        for member in (2, 3):
+            self.members[member].send_signal(number)
+
+    def cut_off(self):
+        self.signal_others(signal.SIGSTOP)
+        eventually(lambda: self.metric('quorate_unfit{reason="NoLeader"}'))
+
+    def put(self):
+        eventually(lambda: http("/v3/kv/put", {**JSON_KEY, "value": "bmV3"})[0] == 200)
+
+    def lock(self, lease):
+        http("/v3/lease/grant", {"ID": lease, "TTL": 600})
+        return http("/v3/lock/lock", {"name": "bA==", "lease": lease})
+
+    def test_watches_and_lock_waiters_outlast_a_partition(self):
+        self.start(size=3)
+        grpc_watch, json_watch = self.grpc_watch(self.channel()), self.json_watch()
+        held = json.loads(self.lock(1)[1])["key"]
+        waiter = self.enterContext(ThreadPoolExecutor()).submit(self.lock, 2)
+        eventually(lambda: self.ctl("get", "l/2"))
+        self.cut_off()
+        self.assertIn("unfit:", http("/readyz")[1])
+        self.assertIn("deadline exceeded", http("/v3/kv/range", JSON_KEY, headers={"Grpc-Timeout": "200m"})[1])
+        late_watch = self.json_watch()
+        self.signal_others(signal.SIGCONT)
+        self.put()
+        self.assertIn(b"new", next(grpc_watch))
+        self.assertIn(b"events", json_watch.readline())
+        self.assertIn(b"events", late_watch.readline())
+        http("/v3/lock/unlock", {"key": held})
+        self.assertEqual(waiter.result()[0], 200)
+
+    def test_a_stream_outlasts_a_goaway_but_not_a_stop(self):
+        self.start(size=3)
+        channel = self.channel("grpc-go/1")
+        staying, leaving = self.grpc_watch(channel), self.grpc_watch(channel, GO_METADATA)
+        self.cut_off()
+        self.assertIn("unfit:", leaving.details())
+        self.signal_others(signal.SIGCONT)
+        self.put()
+        self.assertIn(b"new", next(staying))
+        self.members[1].terminate()
+        self.assertRaisesRegex(Exception, "the server is stopping", list, staying)
+
+    def test_without_draining_the_go_client_waits_too(self):
+        self.start("--quorate-drain-clients=false", size=3)
+        self.cut_off()
+        self.assertEqual(self.metric("quorate_draining"), 0)
+        put = self.channel("grpc-go/1").unary_unary("/etcdserverpb.KV/Put")
+        self.assertEqual(put.future(PUT_REQUEST, 1, GO_METADATA).code().name, "DEADLINE_EXCEEDED")
+
+
+if __name__ == "__main__":
+    install("grpcio==1.86.0", "grpcio-reflection==1.86.0", "websockets==15.0.1")
+    isolate()
+    unittest.main()
