@@ -9,28 +9,51 @@ namespace {
 
 class DrainingTest : public testing::Test {
  protected:
+  static constexpr const char* kWatch = "/etcdserverpb.Watch/Watch";
+  static constexpr const char* kKeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
+
   void Become(UnfitReason reason, bool loop_blocked = false) {
-    member_.context.fitness.Publish({reason, true, loop_blocked}, {});
+    verdict_ = {.unfit = reason, .drains = true, .loop_blocked = loop_blocked, .refuses = true};
+    member_.context.fitness.Publish(verdict_, {});
+  }
+  std::string Call(const std::string& path, const google::protobuf::Message& request) {
+    const auto call = CallMethod(member_.router, path, request.SerializeAsString(), client_);
+    member_.node.Run();
+    member_.reply = call->reply.value_or("");
+    if (call->refusal) return call->refusal->message;
+    return call->reply ? "ok" : "no answer";
+  }
+  bool RefusesStream(const std::string& path) const {
+    ClientStream stream(path, client_);
+    return TurnAway(verdict_, stream);
+  }
+  bool Interrupts(std::string_view path, const fitness::Verdict& before = {}) const {
+    rpc::RequestHeaders headers;
+    headers.Add(":path", path);
+    for (const auto& [name, value] : client_) headers.Add(name, value);
+    return IsInterrupted(before, verdict_, headers);
   }
   std::string Get(bool serializable) {
     etcdserverpb::TxnRequest txn;
     etcdserverpb::RangeRequest& range = *txn.add_success()->mutable_request_range();
     range.set_key("a");
     range.set_serializable(serializable);
-    std::string result = member_.Call("/etcdserverpb.KV/Range", range);
-    EXPECT_EQ(member_.Call("/etcdserverpb.KV/Txn", txn), result);
+    std::string result = Call("/etcdserverpb.KV/Range", range);
+    EXPECT_EQ(Call("/etcdserverpb.KV/Txn", txn), result);
     return result;
   }
   std::string Put() {
     etcdserverpb::PutRequest put;
     put.set_key("a");
-    return member_.Call("/etcdserverpb.KV/Put", put);
+    return Call("/etcdserverpb.KV/Put", put);
   }
   std::string AskStatus() {
-    return member_.Call("/etcdserverpb.Maintenance/Status", etcdserverpb::StatusRequest());
+    return Call("/etcdserverpb.Maintenance/Status", etcdserverpb::StatusRequest());
   }
 
   WholeMember member_;
+  fitness::Verdict verdict_;
+  TestCall::Metadata client_ = {{"client-api-version", "3.6.0"}, {"user-agent", "grpc-c++/1.51.1"}};
 };
 
 TEST_F(DrainingTest, AnswersOnlyFromItsOwnDataAndProposesNothing) {
@@ -39,12 +62,65 @@ TEST_F(DrainingTest, AnswersOnlyFromItsOwnDataAndProposesNothing) {
   EXPECT_TRUE(member_.node.log.empty());
   EXPECT_EQ(FindUnfitTag(Get(false)), UnfitReason::kNoLeader);
   EXPECT_EQ(Get(true), "ok");
-  EXPECT_EQ(member_.Call("/etcdserverpb.Cluster/MemberList", etcdserverpb::MemberListRequest()),
-            "ok");
+  EXPECT_EQ(Call("/etcdserverpb.Cluster/MemberList", etcdserverpb::MemberListRequest()), "ok");
   EXPECT_EQ(AskStatus(), "ok");
   EXPECT_EQ(FindUnfitTag(member_.reply), UnfitReason::kNoLeader);
   member_.context.fitness.Publish({}, {});
   EXPECT_EQ(Put(), "ok");
+}
+
+TEST_F(DrainingTest, TheGoClientGetsTheErrorAfterWhichItRetriesAWrite) {
+  client_["user-agent"] = "app grpc-go/1.82.1";
+  Become(UnfitReason::kNoLeader);
+  EXPECT_EQ(Put(), "there is no connection available");
+  EXPECT_TRUE(member_.node.log.empty());
+}
+
+TEST_F(DrainingTest, AClientThatMayNotRetryIsNeverTurnedAway) {
+  Become(UnfitReason::kDiskStalled, /*loop_blocked=*/true);
+  verdict_.prolonged = true;
+  for (const char* agent : {"", "grpc-go/1.82.1", "grpc-python/1.86.0"}) {
+    client_ = {{"user-agent", agent}, {"hasleader", "true"}};
+    EXPECT_EQ(Put(), "ok");
+    EXPECT_EQ(Get(false), "ok");
+    for (const char* path : {kWatch, kKeepAlive})
+      EXPECT_FALSE(RefusesStream(path) || Interrupts(path));
+  }
+}
+
+TEST_F(DrainingTest, ARecoveredMemberServesBeforeItIsReady) {
+  member_.context.fitness.Publish({.unfit = UnfitReason::kDiskStalled, .drains = true}, {});
+  EXPECT_EQ(Put(), "ok");
+  EXPECT_FALSE(member_.context.fitness.CheckServes().ok());
+}
+
+TEST_F(DrainingTest, InterruptsOnlyWhatItsClientResumes) {
+  Become(UnfitReason::kLagging);
+  for (const char* path :
+       {"/etcdserverpb.KV/Put", "/v3lockpb.Lock/Lock", "/v3electionpb.Election/Observe"})
+    EXPECT_FALSE(Interrupts(path)) << path;
+  EXPECT_TRUE(Interrupts("/etcdserverpb.KV/Range"));
+  EXPECT_FALSE(Interrupts("/etcdserverpb.KV/Range", /*before=*/verdict_));
+  EXPECT_FALSE(Interrupts(kWatch));
+  verdict_.prolonged = true;
+  EXPECT_TRUE(Interrupts(kWatch));
+  verdict_.prolonged = false;
+  client_["hasleader"] = "true";
+  EXPECT_TRUE(Interrupts(kWatch));
+}
+
+TEST_F(DrainingTest, RenewalsGoOnWhileTheyCanBeForwarded) {
+  Become(UnfitReason::kDiskStalled);
+  EXPECT_TRUE(RefusesStream(kKeepAlive) && Interrupts(kKeepAlive));
+  verdict_.reaches_leader = true;
+  EXPECT_FALSE(RefusesStream(kKeepAlive) || Interrupts(kKeepAlive));
+}
+
+TEST_F(DrainingTest, AFullDiskTurnsAwayOnlyWhatNeedsSpace) {
+  Become(UnfitReason::kDiskFull);
+  EXPECT_EQ(FindUnfitTag(Put()), UnfitReason::kDiskFull);
+  EXPECT_EQ(Get(false), "ok");
+  EXPECT_FALSE(RefusesStream(kWatch) || RefusesStream(kKeepAlive));
 }
 
 TEST_F(DrainingTest, WithABlockedLoopItGivesItsReasonAndItsHealth) {
@@ -53,8 +129,7 @@ TEST_F(DrainingTest, WithABlockedLoopItGivesItsReasonAndItsHealth) {
   Become(UnfitReason::kDiskStalled, /*loop_blocked=*/true);
   EXPECT_EQ(FindUnfitTag(Get(true)), UnfitReason::kDiskStalled);
   EXPECT_EQ(FindUnfitTag(AskStatus()), UnfitReason::kDiskStalled);
-  ASSERT_EQ(member_.Call("/grpc.health.v1.Health/Check", grpc::health::v1::HealthCheckRequest()),
-            "ok");
+  ASSERT_EQ(Call("/grpc.health.v1.Health/Check", grpc::health::v1::HealthCheckRequest()), "ok");
   grpc::health::v1::HealthCheckResponse health;
   ASSERT_TRUE(health.ParseFromString(member_.reply));
   EXPECT_EQ(health.status(), grpc::health::v1::HealthCheckResponse::NOT_SERVING);

@@ -1,5 +1,6 @@
 #include "server/api/lock_service.h"
 
+#include "server/api/quota_report.h"
 #include "tests/server/api/queue_fixture.h"
 
 namespace quorate::server::api {
@@ -64,6 +65,52 @@ TEST_F(LockTest, AClientThatGivesUpAtOnceLeavesNoKeyEither) {
   call->Cancel();
   node_.Run();
   EXPECT_EQ(Keys(), "");
+}
+
+// The deletion was refused by an unfit member, or lost in a partition, and the key blocked the
+// lock.
+TEST_F(LockTest, TheKeyOfACancelledWaiterIsDeletedOnceTheMemberCanWrite) {
+  Lock("jobs", 10);
+  const auto second =
+      Lock("jobs", 11, {{"client-api-version", "3.6"}, {"user-agent", "grpc-go/1"}});
+  context_.fitness.Publish({.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}, {});
+  node_.refuses = true;
+  second->Cancel();
+  node_.Run();
+  environment_.RunLater();
+  EXPECT_EQ(Keys(), "jobs/a= jobs/b=");
+  node_.refuses = false;
+  environment_.RunLater();
+  EXPECT_EQ(Keys(), "jobs/a=");
+  EXPECT_TRUE(environment_.later.empty());
+}
+
+TEST_F(LockTest, ARetriedDeletionNeverTakesTheLockFromItsHolder) {
+  Lock("jobs", 10);
+  const auto second = Lock("jobs", 11);
+  node_.refuses = true;
+  second->Cancel();
+  node_.Run();
+  node_.refuses = false;
+  Unlock("jobs/a");
+  EXPECT_EQ(End(Lock("jobs", 11)), "answered");
+  environment_.RunLater();
+  EXPECT_EQ(Keys(), "jobs/b=");
+}
+
+TEST_F(LockTest, AnExceededQuotaKeepsItsCodeInLocksAndElections) {
+  Put(kQuotasKey, R"({"default":1})");
+  context_.quotas.Tick(context_);
+  node_.Run();
+  environment_.RunLater();
+  v3electionpb::CampaignRequest campaign;
+  campaign.set_name("/a/leader");
+  campaign.set_lease(10);
+  for (const auto& call :
+       {Lock("/a/jobs", 10), Begin("/v3electionpb.Election/Campaign", campaign)}) {
+    ASSERT_TRUE(call->refusal.has_value());
+    EXPECT_EQ(call->refusal->code, Code::kResourceExhausted) << call->refusal->message;
+  }
 }
 
 TEST_F(LockTest, TheSameLeaseGetsTheSameKey) {

@@ -9,6 +9,12 @@ namespace {
 using std::chrono::seconds;
 using Kind = PeerAnswer::Kind;
 
+constexpr Verdict kStalledFollower = {.unfit = UnfitReason::kDiskStalled,
+                                      .drains = true,
+                                      .refuses = true,
+                                      .has_fit_peer = true,
+                                      .reaches_leader = true};
+
 class JudgeTest : public testing::Test {
  protected:
   JudgeTest() { vitals_.leader = MemberId{2}; }
@@ -41,8 +47,9 @@ TEST_F(JudgeTest, AFitMemberAsksNobody) {
 TEST_F(JudgeTest, DrainsThroughTheRecoveryPeriodUnlessItIsNeeded) {
   for (const bool needed : {false, true}) {
     vitals_.write_running = seconds(2);
-    EXPECT_EQ(RunFor(seconds(1)).verdict, (Verdict{UnfitReason::kDiskStalled, true}));
+    EXPECT_EQ(RunFor(seconds(1)).verdict, kStalledFollower);
     vitals_.write_running = {};
+    EXPECT_FALSE(RunFor(judge_.interval()).verdict.refuses);
     if (needed) third_.kind = Kind::kDown;
     EXPECT_EQ(RunFor(seconds(3)).verdict.drains, !needed);
     EXPECT_EQ(RunFor(seconds(2)).verdict, Verdict());
@@ -66,10 +73,30 @@ TEST_F(JudgeTest, AMemberThatAppliesTooSlowlyLags) {
   EXPECT_EQ(RunFor(seconds(1)).verdict.unfit, UnfitReason::kLagging);
 }
 
+TEST_F(JudgeTest, ASlowMemberServesUntilCallsWouldTimeOut) {
+  for (const int lag : {2, 5, 6}) {
+    vitals_.read_waiting = seconds(lag);
+    vitals_.applied = vitals_.applied + 1;
+    const Verdict verdict = RunFor(2 * judge_.interval()).verdict;
+    EXPECT_TRUE(verdict.drains);
+    EXPECT_EQ(verdict.refuses, lag == 6);
+  }
+}
+
+TEST_F(JudgeTest, AMemberThatIsCutOffKnowsOfNoFitPeer) {
+  second_.kind = third_.kind = Kind::kSilent;
+  vitals_.leader = MemberId{};
+  EXPECT_EQ(RunFor(seconds(3)).verdict,
+            (Verdict{.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}));
+}
+
 TEST_F(JudgeTest, AFullDiskRaisesTheAlarmOnlyIfNoMajorityHasRoom) {
   vitals_.disk_full = true;
   EXPECT_FALSE(RunFor(judge_.interval()).raise_no_space) << "nobody has answered yet";
-  EXPECT_EQ(RunFor(seconds(1)).verdict, (Verdict{UnfitReason::kDiskFull, true}));
+  EXPECT_EQ(
+      RunFor(seconds(1)).verdict,
+      (Verdict{
+          .unfit = UnfitReason::kDiskFull, .drains = true, .refuses = true, .has_fit_peer = true}));
   EXPECT_FALSE(RunFor(seconds(60)).raise_no_space);
   third_.kind = Kind::kDown;
   EXPECT_FALSE(RunFor(seconds(5)).raise_no_space) << "it may be restarting";
@@ -90,7 +117,7 @@ TEST_F(JudgeTest, ASlowReadIsNoFaultButOneThatHangsIs) {
   vitals_.read_running = seconds(8);
   EXPECT_FALSE(RunFor(seconds(1)).report.troubled);
   vitals_.read_running = seconds(10);
-  EXPECT_EQ(RunFor(seconds(1)).verdict, (Verdict{UnfitReason::kDiskStalled, true}));
+  EXPECT_EQ(RunFor(seconds(1)).verdict, kStalledFollower);
 }
 
 }  // namespace

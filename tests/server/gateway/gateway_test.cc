@@ -205,6 +205,28 @@ TEST_F(GatewayTest, AStreamReportsItsErrorInTheLastLine) {
             R"(400 {"code":3,"message":"unexpected EOF"})");
 }
 
+// A server that stopped waited three seconds for each JSON watch, and served nobody meanwhile.
+TEST_F(GatewayTest, AStopAbortsRunningAndLaterWatches) {
+  std::atomic<int> open{0};
+  router_->Streaming("/etcdserverpb.Watch/Watch", [&](const std::shared_ptr<rpc::Stream>& stream) {
+    stream->OnCancel([&open, stream] { --open; });
+    ++open;
+  });
+  const Options options;
+  Serve(options);
+  std::atomic<int> aborted{0};
+  const auto watch = [&] {
+    client_.Fetch(harness_->listener->local(), {"POST", "/v3/watch", {}, "{}"},
+                  std::chrono::hours(1), 1024,
+                  [&](const Result<HttpResponse>& response) { aborted += response.ok() ? 0 : 1; });
+  };
+  watch();
+  ASSERT_TRUE(test::WaitFor([&] { return open == 1; }));
+  options.endless->AbortAll();
+  watch();
+  EXPECT_TRUE(test::WaitFor([&] { return aborted == 2 && open == 0; }));
+}
+
 TEST_F(GatewayTest, AStreamWaitsForItsHandlerAndEndsWithItsClient) {
   std::atomic<int> created{0};
   std::atomic<int> cancelled{0};

@@ -98,6 +98,29 @@ TEST_P(FitnessSimTest, TheLastRunningMemberKeepsItsClients) {
   });
 }
 
+TEST_P(FitnessSimTest, AMemberServesSoonAfterAPauseButStaysUnready) {
+  Plan plan;
+  plan.seed = 1;
+  plan.voters = GetParam();
+  plan.think = std::chrono::milliseconds(100);
+  plan.faults_until = Seconds(20);
+  Cluster cluster(plan, "", false);
+  Member* follower = nullptr;
+  const auto verdict = [&] { return cluster.fitness().VerdictOf(*follower); };
+  cluster.world().At(Seconds(5), [&] {
+    follower = cluster.Pick(cluster.Pick(0) == cluster.Leader() ? 1 : 0);
+    follower->Pause(true);
+  });
+  cluster.world().At(Seconds(11), [&] {
+    EXPECT_TRUE(verdict().refuses);
+    follower->Pause(false);
+  });
+  Sample(cluster, Seconds(12), Seconds(14),
+         [&] { EXPECT_TRUE(verdict().drains && !verdict().refuses); });
+  cluster.world().At(Seconds(17), [&] { EXPECT_FALSE(verdict().drains); });
+  EXPECT_EQ(cluster.Run().value_or(""), "");
+}
+
 // Reports take a moment to travel, so for that long too many members may drain.
 TEST_P(FitnessSimTest, FalseVerdictsCostNeitherTheQuorumNorAServingMajority) {
   std::int64_t drained = 0;
