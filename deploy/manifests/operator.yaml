@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -28,7 +28,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 rules:
 # To check whether a member's node still exists.
 - apiGroups: [""]
@@ -130,7 +130,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -149,7 +149,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -169,7 +169,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -190,7 +190,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -209,7 +209,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -229,7 +229,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   selector:
     app.kubernetes.io/name: quorate-operator
@@ -249,7 +249,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   replicas: 1
   revisionHistoryLimit: 3
@@ -264,7 +264,7 @@ spec:
         app.kubernetes.io/instance: quorate-operator
         app.kubernetes.io/name: quorate-operator
         app.kubernetes.io/part-of: quorate
-        app.kubernetes.io/version: 0.4.0
+        app.kubernetes.io/version: 0.5.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -279,7 +279,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: quorate.invalid/quorate:0.4.0
+        image: quorate.invalid/quorate:0.5.0
         imagePullPolicy: IfNotPresent
         command: [/usr/local/bin/quorate-operator]
         args:
@@ -331,7 +331,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -355,7 +355,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -383,7 +383,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   policyName: quorate-operator-protection
   validationActions: [Deny]
@@ -397,7 +397,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.4.0
+    app.kubernetes.io/version: 0.5.0
 spec:
   policyName: quorate-operator-uninstall
   validationActions: [Deny]

@@ -81,7 +81,7 @@ quorate_e2e_test(no_collisions TIMEOUT 900 COST 197 LOCKS second_cluster)  # a n
 
 # The long ones: tests/run.sh --slow e2e
 foreach(case large_restore random_operations many_clusters operator_timings upgrade upgrade_0_2 nodes second_store release olm
-    migration_tls patroni upgrade_0_3 encryption_live cert_manager sharing)
+    migration_tls patroni upgrade_0_3 upgrade_0_4 encryption_live cert_manager sharing)
   add_test(NAME e2e.${case} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${case})
   set_tests_properties(e2e.${case} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
     ENVIRONMENT "${case_environment}")

@@ -15,16 +15,17 @@ release_tree() {
 # release_image COMMIT [ARCHIVE]: prints the name of the release's image archive. Without ARCHIVE, the release's own scripts
 # build it once, which takes up to half an hour.
 release_image() {
-  local file=${2:-${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$1.tar} tree
+  local file=${2:-${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$1.tar} tree version
   if [ ! -s "$file" ]; then
     [ -z "${2:-}" ] || fail "there is no image archive $file"
     tell "building the release $1; later runs take $file" >&2
     tree=$(release_tree "$1") || return 1
+    version=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$tree/CMakeLists.txt")
     ROOT=$tree bash -euo pipefail -c '
       . "$ROOT/deploy/lib/output.sh"
       . "$ROOT/deploy/lib/build.sh"
       build quorate-server quoratectl quorate-operator
-      "$ROOT/deploy/image.sh" --no-load --output "$0"' "$file" >"$LOGS/build.txt" 2>&1 ||
+      "$ROOT/deploy/image.sh" --no-load --output "$0" --tag "$1"' "$file" "$REPOSITORY:$version" >"$LOGS/build.txt" 2>&1 ||
       { tail -20 "$LOGS/build.txt" >&2; fail "the release $1 cannot be built"; }
   fi
   printf '%s' "$file"
@@ -42,7 +43,7 @@ load_current_image() {
 
 # run_helm COMMAND...: helm, as a user calls it, until the operator is ready.
 run_helm() {
-  [ "$1" != upgrade ] || set -- "$@" --set "image.repository=$REPOSITORY"
+  [ "$1" = rollback ] || set -- "$@" --set "image.repository=$REPOSITORY"
   "$HELM" "$@" --namespace quorate-system --wait --timeout 3m >"$LOGS/helm.txt" 2>&1 ||
     { cat "$LOGS/helm.txt" >&2; fail "helm $1"; }
   tell "helm $1: the operator is $(NS=quorate-system look deployments/quorate-operator '.spec.template.spec.containers[0].image')"

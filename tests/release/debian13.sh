@@ -2,7 +2,7 @@
 # debian13.sh: tests the storage of the build for Debian 13, whose RocksDB is newer than that of earlier releases.
 #
 # Usage: tests/release/debian13.sh faults [OPTION...]   the storage fault sweep
-#        tests/release/debian13.sh rollback             members of this build and of release 0.3.0 use each other's files
+#        tests/release/debian13.sh rollback             members of this build and of release 0.4.0 use each other's files
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 ROOT=$PWD
@@ -22,7 +22,7 @@ case ${1:-} in
     trap 'rm -rf "$LOGS"' EXIT
     # shellcheck source=/dev/null
     for file in deploy/lib/output.sh tests/e2e/{lib,old_release}.sh; do . "$file"; done
-    image=$(release_image 92c3de53)
+    image=$(release_image 2a9d5df1)
     on_debian13 tests/server/app/scripts/mixed_releases.py "$image"
     ;;
   *) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 2 ;;

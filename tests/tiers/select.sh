@@ -7,7 +7,7 @@ DEFAULT_LABELS='unit|contract|sim|default'
 EXTENDED_LABELS='conformance|chaos|fuzz|e2e|extended'
 SLOW_TABLE=$(dirname "${BASH_SOURCE[0]}")/slow.txt
 # What "--slow release" stands for.
-RELEASE_PARTS=(e2e.upgrade_0_3 platforms.oldest_kubernetes debian13.rollback judges sanitizers)
+RELEASE_PARTS=(e2e.upgrade_0_4 platforms.oldest_kubernetes debian13.rollback judges sanitizers)
 
 # select_tier TIER [EXCLUDED_LABELS]: sets SELECTION to ctest's arguments for default, extended, both or slow.
 select_tier() {

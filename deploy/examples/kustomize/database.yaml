@@ -4,7 +4,7 @@ metadata:
   name: demo
 spec:
   replicas: 3
-  version: 0.4.0
+  version: 0.5.0
   storage:
     size: 1Gi
 ---

@@ -4,7 +4,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  version: 0.4.0
+  version: 0.5.0
   storage: {size: 1Gi}
   auth: {enabled: true}
   # Add this once the cluster has formed. After a prune, it then resumes on its volumes.
