@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -116,7 +117,6 @@ func measureOrReuse(ctx context.Context, server string, f fault, clients []*matr
 			return result, nil
 		}
 	}
-	_ = os.Remove(file) // if it exists
 	options.Dir = filepath.Join(options.Dir, name)
 	defer os.RemoveAll(filepath.Join(options.Dir, scratchDir))
 	m := &matrixRun{fault: f, clients: clients, dir: options.Dir}
@@ -129,8 +129,17 @@ func measureOrReuse(ctx context.Context, server string, f fault, clients []*matr
 		r.failures.printFirst(12, "failure")
 		return m.result, fmt.Errorf("%s on %s: the run failed", f.name, server)
 	}
-	text, err := json.MarshalIndent(m.result, "", "  ")
-	return m.result, errors.Join(err, os.WriteFile(file, text, 0o644))
+	return m.result, saveResult(file, *m.result)
+}
+
+// saveResult keeps the last results of the clients that have not run.
+func saveResult(file string, result matrixResult) error {
+	if old := loadResult(file, nil); old != nil {
+		maps.Copy(old.Cells, result.Cells)
+		result.Cells = old.Cells
+	}
+	text, err := json.MarshalIndent(result, "", "  ")
+	return errors.Join(err, os.WriteFile(file, text, 0o644))
 }
 
 // loadResult returns nil unless the file has all these clients.

@@ -48,6 +48,11 @@ var installPostgres = sync.OnceValues(func() (p postgres, err error) {
 	if err := runToEnd(exec.Command(asNobody[0], slices.Concat(asNobody[1:], initdb)...)); err != nil {
 		return p, err
 	}
+	for _, unused := range []string{"base/1", "base/4"} { // the template databases are two thirds of each copy
+		if err := os.RemoveAll(filepath.Join(partial, unused)); err != nil {
+			return p, err
+		}
+	}
 	return p, os.Rename(partial, p.template)
 })
 
@@ -65,10 +70,16 @@ postgresql:
   data_dir: %[7]s
   pgpass: %[7]s/pgpass
   authentication: {superuser: {username: postgres}, replication: {username: postgres}}
-  pg_hba: [host all all 127.0.0.0/8 trust, host replication all 127.0.0.0/8 trust]
-  parameters: {unix_socket_directories: "", fsync: "off", shared_buffers: 8MB, dynamic_shared_memory_type: mmap}
 `
 const patroniTiming = `{"ttl": 30, "loop_wait": 5, "retry_timeout": 10}`
+
+// Patroni adopts a running primary, which takes much less CPU time than starting and promoting it.
+const patroniScript = `
+printf '%s\n' "unix_socket_directories=''" fsync=off autovacuum=off shared_buffers=8MB dynamic_shared_memory_type=mmap \
+  >"$2/postgresql.conf"
+"$1/pg_ctl" start --silent -D "$2" -o "-h $3 -p $4"
+python3 -m patroni "$2.yaml"
+`
 
 func startPatroni(m *matrixRun, c *cell) error {
 	postgres, _ := installPostgres() // it has succeeded before
@@ -98,5 +109,7 @@ func startPatroni(m *matrixRun, c *cell) error {
 			}
 		}
 	}
-	return m.follow(c, m.command(c, slices.Concat(asNobody, []string{"python3", "-m", "patroni", data + ".yaml"})...), onLine, assets...)
+	host, port, _ := strings.Cut(address, ":")
+	script := []string{"sh", "-ec", patroniScript, "sh", postgres.bin, data, host, port}
+	return m.follow(c, m.command(c, slices.Concat(asNobody, script)...), onLine, assets...)
 }

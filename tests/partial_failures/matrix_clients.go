@@ -33,7 +33,8 @@ var matrixClients = []*matrixClient{
 	python("etcd3gw"),
 	{name: "node", lacks: noQueue, install: installer("node"), start: driver("node", "matrix.js")},
 	{name: "jetcd", install: installer("java"), start: driver(
-		"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp", "classes:packages/*", "Matrix")},
+		"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xverify:none",
+		"-cp", "classes:packages/*", "Matrix")},
 }
 
 func python(library string) *matrixClient {

@@ -18,6 +18,8 @@ type fault struct {
 	name        string
 	description string
 	inject      func(*matrixRun) error // returns when the fault should end
+	disk        cluster.DiskKind
+	relays      bool
 	hitsAll     bool
 	largeLists  bool // the store has 25 MB, and the clients list 500 kB
 	long        bool // the clients call half as often
@@ -28,8 +30,8 @@ var faults = []fault{
 	stall(3 * time.Second),
 	stall(6 * time.Second),
 	stall(30 * time.Second),
-	{name: "cut-one", description: "the member is cut off from its peers for 30 s", inject: cutTarget, long: true},
-	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, long: true, hitsAll: true},
+	{name: "cut-one", description: "the member is cut off from its peers for 30 s", inject: cutTarget, relays: true, long: true},
+	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, relays: true, long: true, hitsAll: true},
 	{name: "restart", description: "the member gets SIGTERM, and starts 3 s after its exit", inject: restartTarget},
 	{
 		name:        "slow-reader",
@@ -48,6 +50,7 @@ func stall(length time.Duration) fault {
 	return fault{
 		name:        fmt.Sprint("stall-", length),
 		description: fmt.Sprintf("the member's syncs hang for %.0f s", length.Seconds()),
+		disk:        cluster.DelayedDisk,
 		long:        length > callTimeout,
 		inject: func(m *matrixRun) error {
 			m.target.Disk.DelaySyncs(cluster.Forever)

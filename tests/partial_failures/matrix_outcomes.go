@@ -7,8 +7,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// An asset without a sign of life is lost after this many events. They take at least 30 s, and longer on a busy machine.
-const patienceEvents = 120
+// An asset without a sign of life is lost after this many events. They take at least 25 s, and longer on a busy machine.
+const patienceEvents = 25
 
 type matrixResult struct {
 	Cells    map[string]losses
@@ -45,18 +45,18 @@ func (m *matrixRun) judgeCell(c *cell, revision int64) error {
 		assetLease:    m.newRenewalCheck(c, assetLease, revision),
 		assetLock:     m.newRenewalCheck(c, assetLock, revision),
 		assetQueue:    c.acquired.Load,
-		assetWatch:    func() bool { return c.lastEvent.Load() > firstEvent+4 },
+		assetWatch:    func() bool { return c.lastEvent.Load() > firstEvent+1 },
 		assetRecovery: c.pollCalls,
 	}
 	for len(undecided) > 0 {
-		if err := m.wait(700 * time.Millisecond); err != nil {
+		if err := m.wait(time.Second); err != nil {
 			return err
 		}
 		for a, works := range undecided {
 			if _, lost := c.losses()[a]; lost || !c.has(a) || works() {
 				delete(undecided, a)
 			} else if m.lastEvent.Load() > firstEvent+patienceEvents {
-				c.lose(a, "no sign of life for 30 s after the fault")
+				c.lose(a, "no sign of life for 25 s after the fault")
 			}
 		}
 	}

@@ -33,7 +33,11 @@ func (m *matrixRun) endpointsFor(way route) []string {
 // openOtherEndpoints is called when the client has its streams. Until then, all endpoints but the first refuse it.
 func (m *matrixRun) openOtherEndpoints(c *cell) error {
 	for i, address := range c.endpoints[1:] {
-		if err := m.startProxy(address, func() []*cluster.Member { return m.others[i : i+1] }); err != nil {
+		err := m.startProxy(address, func() []*cluster.Member {
+			time.Sleep(400 * time.Millisecond) // a new etcdctl takes the endpoint that answers first
+			return m.others[i : i+1]
+		})
+		if err != nil {
 			return err
 		}
 	}

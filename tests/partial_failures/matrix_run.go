@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ type matrixRun struct {
 	others      []*cluster.Member
 	balancer    string
 	cells       []*cell
+	starting    chan struct{} // limits how many clients start at once, so that they do not starve the members
 	faultBegun  atomic.Bool
 	lastEvent   atomic.Int64
 	nextPadding atomic.Int64 // spaces that the next event gets
@@ -39,7 +41,8 @@ type matrixRun struct {
 }
 
 func (m *matrixRun) asScenario() scenario {
-	s := scenario{name: m.fault.name, members: 3, disk: cluster.DelayedDisk, relays: true, measure: []step{m.measure}}
+	s := scenario{name: m.fault.name, members: 3, relays: m.fault.relays, measure: []step{m.measure}}
+	s.disk = cmp.Or(m.fault.disk, cluster.SmallDisk) // tmpfs has no stalls of its own
 	s.prepare = []step{fillWith(pagePrefix, 10, 100, 10)}
 	if m.fault.largeLists {
 		s.prepare = []step{fill(pagePrefix, pageBytes), fill(listPrefix, 25*MB)}
@@ -54,7 +57,7 @@ func (m *matrixRun) measure(r *run) (err error) {
 	}
 	m.others = slices.DeleteFunc(slices.Clone(r.cluster.Members), func(o *cluster.Member) bool { return o == m.target })
 	r.admin = r.newClient(greedyHost, m.others...)
-	r.quiet.repeat(250*time.Millisecond, m.writeEvent)
+	r.quiet.repeat(time.Second, m.writeEvent)
 	if err := m.startBalancer(); err != nil {
 		return err
 	}
@@ -83,6 +86,7 @@ func (m *matrixRun) writeEvent(ctx context.Context) {
 }
 
 func (m *matrixRun) startCells() error {
+	m.starting = make(chan struct{}, 6)
 	for _, client := range m.clients {
 		for _, way := range routes {
 			name := cellName(client.name, way)
@@ -126,7 +130,28 @@ func (m *matrixRun) startCell(c *cell) error {
 	if err := m.do(clientv3.OpPut(c.queueHolder(), "")); err != nil {
 		return err
 	}
+	m.starting <- struct{}{}
 	begin := time.Now()
+	err := m.launch(c)
+	if <-m.starting; err != nil {
+		return err
+	}
+	if err := m.openOtherEndpoints(c); err != nil {
+		return err
+	}
+	if len(c.endpoints) > 1 { // gRPC's backoff has grown while they were closed
+		sleep(m.ctx, min(3*time.Second+time.Since(begin), 8*time.Second))
+	}
+	for !c.pollCalls() {
+		if m.wait(250*time.Millisecond) != nil {
+			return fmt.Errorf("its calls fail before the fault: %v", c.losses())
+		}
+	}
+	c.forgetFailedCalls()
+	return nil
+}
+
+func (m *matrixRun) launch(c *cell) error {
 	if err := c.client.start(m, c); err != nil {
 		return err
 	}
@@ -135,18 +160,6 @@ func (m *matrixRun) startCell(c *cell) error {
 			return fmt.Errorf("did not start: %w; %v", err, c.losses())
 		}
 	}
-	if err := m.openOtherEndpoints(c); err != nil {
-		return err
-	}
-	if len(c.endpoints) > 1 { // gRPC's backoff has grown while they were closed
-		sleep(m.ctx, min(3*time.Second+time.Since(begin), 15*time.Second))
-	}
-	for !c.pollCalls() {
-		if m.wait(250*time.Millisecond) != nil {
-			return fmt.Errorf("its calls fail before the fault: %v", c.losses())
-		}
-	}
-	c.forgetFailedCalls()
 	return nil
 }
 
@@ -200,6 +213,10 @@ func (m *matrixRun) injectFault() error {
 		pause *= 2
 	}
 	m.faultBegun.Store(true)
+	m.greedy.Go(func() { // a stall begins with the next write
+		sleep(m.greedy.ctx, 50*time.Millisecond)
+		_, _ = m.admin.Put(m.greedy.ctx, "/fault", "")
+	})
 	m.greedy.Go(func() {
 		for sleep(m.greedy.ctx, time.Second); m.greedy.ctx.Err() == nil; sleep(m.greedy.ctx, pause) {
 			for _, c := range m.cells {
