@@ -11,12 +11,12 @@
 
 namespace quorate::server::process {
 
-// The memory limit in bytes of the process's own cgroup (v1 or v2), which in a container is the
-// container's. Limits of parent cgroups do not count, because other processes share them.
+// The least memory limit in bytes of the process's cgroup (v1 or v2) and its ancestors. If only
+// ancestors have one, it counts up to 4 GiB; a larger one is like none.
 // `root`: the directory that contains proc and sys.
 std::optional<std::uint64_t> ReadMemoryLimit(const std::string& root = "");
 
-// The CPU limit of that cgroup, rounded up.
+// The least CPU limit of those cgroups, rounded up.
 std::optional<std::size_t> ReadCpuLimit(const std::string& root = "");
 // The CPUs on which the process may run, but at most that limit.
 std::size_t CountUsableCpus();

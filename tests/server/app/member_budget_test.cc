@@ -80,7 +80,7 @@ TEST_F(MemoryLimitTest, ReadsCgroupV2InAContainer) {
   EXPECT_EQ(Limit(), std::nullopt);
 }
 
-TEST_F(MemoryLimitTest, IgnoresTheLimitOfAParentCgroup) {
+TEST_F(MemoryLimitTest, ALargeLimitOfAParentCgroupIsLikeNone) {
   Write("/proc/self/cgroup", "0::/kubepods/pod:1\n");
   Write("/sys/fs/cgroup/kubepods/memory.max", "68719476736\n");
   Write("/sys/fs/cgroup/kubepods/pod:1/memory.max", "max\n");
@@ -97,6 +97,18 @@ TEST_F(MemoryLimitTest, ReadsCgroupV1WhosePathTheContainerDoesNotSee) {
   EXPECT_EQ(Limit(), std::nullopt);
 }
 
+TEST_F(MemoryLimitTest, TakesTheLeastLimitOnThePath) {
+  Write("/proc/self/cgroup", "0::/a/b/c\n");
+  Write("/sys/fs/cgroup/a/memory.max", "1000\n");
+  Write("/sys/fs/cgroup/a/b/memory.max", "2000\n");
+  Write("/sys/fs/cgroup/a/b/c/memory.max", "max\n");
+  EXPECT_EQ(Limit(), 1000U);
+  Write("/proc/self/cgroup", "4:memory:/a/b\n0::/\n");
+  Write("/sys/fs/cgroup/memory/a/memory.limit_in_bytes", "8000000000\n");
+  Write("/sys/fs/cgroup/memory/a/b/memory.limit_in_bytes", "9000000000\n");
+  EXPECT_EQ(Limit(), 8000000000U);
+}
+
 using CpuLimitTest = MemoryLimitTest;
 
 TEST_F(CpuLimitTest, ReadsCgroupV2AndRoundsUp) {
@@ -105,6 +117,18 @@ TEST_F(CpuLimitTest, ReadsCgroupV2AndRoundsUp) {
   EXPECT_EQ(process::ReadCpuLimit(root_.path()), 2U);
   Write("/sys/fs/cgroup/cpu.max", "max 100000\n");
   EXPECT_EQ(process::ReadCpuLimit(root_.path()), std::nullopt);
+}
+
+TEST_F(CpuLimitTest, TakesTheLeastLimitOnThePath) {
+  Write("/proc/self/cgroup", "0::/a/b\n");
+  Write("/sys/fs/cgroup/a/cpu.max", "300000 100000\n");
+  Write("/sys/fs/cgroup/a/b/cpu.max", "800000 100000\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), 3U);
+  Write("/proc/self/cgroup", "2:cpu:/a/b\n");
+  Write("/sys/fs/cgroup/cpu/a/cpu.cfs_period_us", "50000\n");
+  Write("/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "100000\n");
+  Write("/sys/fs/cgroup/cpu/a/b/cpu.cfs_quota_us", "-1\n");
+  EXPECT_EQ(process::ReadCpuLimit(root_.path()), 2U);
 }
 
 TEST_F(CpuLimitTest, ReadsCgroupV1) {
