@@ -8,6 +8,8 @@
 #include "server/duties/rejections.h"
 #include "server/membership/version.h"
 #include "server/process/process_facts.h"
+#include "server/process/resource_limits.h"
+#include "server/process/thread_counts.h"
 
 namespace quorate::server::app {
 namespace {
@@ -167,6 +169,7 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
   listen.open_connections = std::make_shared<std::atomic<std::size_t>>(0);
   listen.reuse_port = options.reuse_port;
   listeners::Ports::Options ports;
+  ports.network_threads = TRY(process::CountNetworkThreads(process::CountUsableCpus()));
   ports.peer_urls = options.listen_peer_urls;
   ports.client_urls = options.listen_client_urls;
   ports.client_http_urls = options.listen_client_http_urls;

@@ -38,6 +38,7 @@
 #include "server/process/resource_limits.h"
 #include "server/process/run_after.h"
 #include "server/process/termination.h"
+#include "server/process/thread_counts.h"
 #include "server/statemachine/machine.h"
 #include "server/statemachine/replay.h"
 
@@ -57,7 +58,7 @@ void TellServiceManager() {
 // The functions stand in the order in which a member goes through them.
 struct Server::Impl {
   struct Threads {
-    const std::size_t cpus = process::CountUsableCpus();
+    const std::size_t cpus = process::CountReaderCpus(process::CountUsableCpus());
     process::ReaderThreads readers{cpus};
     process::Background background{"background", 2};
     process::Background log_chores{"log-chores", 1};
@@ -147,6 +148,7 @@ std::optional<guard::ExitReason> Server::Impl::BindPorts() {
   ports = std::move(*bound);
   peers = std::make_unique<peerclient::PeerClient>(ports->peer_loop(), tls.to_peers);
   threads = std::make_unique<Threads>();
+  log::Info("started the network threads", {{"count", port_options->network_threads}});
   log::Info("started the reader pool", {{"cpus", threads->cpus}});
   return std::nullopt;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <numeric>
-#include <thread>
 #include <utility>
 
 #include "foundation/base/log.h"
@@ -116,8 +115,7 @@ Result<std::unique_ptr<Ports>> Ports::Bind(const Options& options) {
 }
 
 Ports::Ports(const Options& options) {
-  const std::size_t loops = std::max(1U, std::thread::hardware_concurrency() / 2);
-  for (std::size_t i = 0; i < loops; ++i) {
+  for (std::size_t i = 0; i < options.network_threads; ++i) {
     client_loops_.push_back(std::make_unique<net::EventLoop>("net-" + std::to_string(i)));
   }
   peer_server_ = std::make_unique<http::HttpServer>(

@@ -46,6 +46,7 @@ class Ports {
     net::ListenOptions peers;
     net::ListenOptions clients;
     rpc::ServerOptions rpc;
+    std::size_t network_threads = 1;                   // for clients; above 0
     std::set<std::string, std::less<>> cors = {"*"};   // see rpc::Router::AllowOrigins
     std::set<std::string, std::less<>> hosts = {"*"};  // see rpc::Router::AllowHosts
   };

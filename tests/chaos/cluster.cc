@@ -84,7 +84,9 @@ void Cluster::Start(int slot) {
   if (delays_) command.insert(command.end(), {"--snapshot-catchup-entries=20", "--max-wals=1"});
   ++s.life;
   s.paused = false;
-  s.process = std::make_unique<test::ChildProcess>(command, log_path(slot));
+  s.process = std::make_unique<test::ChildProcess>(
+      command, log_path(slot),
+      std::map<std::string, std::string>{{"QUORATE_NETWORK_THREADS", "4"}});
 }
 
 void Cluster::StartAll() {

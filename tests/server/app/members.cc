@@ -58,8 +58,9 @@ std::vector<std::string> Members::Command(const std::string& name,
 
 void Members::Start(const std::string& name, const std::vector<std::string>& cluster,
                     const std::vector<std::string>& extra) {
-  processes_[name] = std::make_unique<ChildProcess>(Command(name, cluster, extra),
-                                                    scratch_.path() + "/" + name + ".log");
+  processes_[name] = std::make_unique<ChildProcess>(
+      Command(name, cluster, extra), scratch_.path() + "/" + name + ".log",
+      std::map<std::string, std::string>{{"QUORATE_NETWORK_THREADS", "4"}});
 }
 
 int Members::Run(const std::string& name, const std::vector<std::string>& cluster,

@@ -28,6 +28,7 @@ void AnswerWho(const ExchangePtr& exchange) {
 class PortsTest : public testing::Test {
  protected:
   PortsTest() {
+    options_.network_threads = 4;
     options_.peer_urls = {OnLoopback()};
     options_.client_urls = {OnLoopback()};
     options_.metrics_urls = {OnLoopback()};

@@ -14,6 +14,7 @@ import urllib.request
 BIN = pathlib.Path(os.environ.get("QUORATE_BIN", "build/release/bin")).resolve()
 CACHE = pathlib.Path(os.environ.get("QUORATE_CACHE", pathlib.Path.home() / ".cache/quorate"))
 PATIENCE = 60
+os.environ.setdefault("QUORATE_NETWORK_THREADS", "4")
 
 
 def isolate():
