@@ -61,13 +61,18 @@ void RenewOneForPeer(const State& state, LeaseId lease, const PeerAnswer& done) 
 void RenewAsLeader(const State& state, std::vector<LeaseId> leases,
                    std::function<void(const RenewedTtls&)> done) {
   if (!state.lessor->primary()) return done(NotPrimary());
+  auto answer = [&state, hold = state.lessor->HoldExpiry(),
+                 done = std::move(done)](const RenewedTtls& ttls) {
+    state.lessor->ReleaseExpiry(hold, /*has_failed=*/!ttls.ok());
+    done(ttls);
+  };
   std::vector<LeaseId> in_time;
   for (const LeaseId lease : leases) {
     if (state.lessor->BeginRenewal(lease)) in_time.push_back(lease);
   }
   state.node->Read(node::Consistency::kLinearizable,
                    [&state, leases = std::move(leases), in_time = std::move(in_time),
-                    done = std::move(done)](const Status& confirmed) {
+                    done = std::move(answer)](const Status& confirmed) {
                      if (!state.lessor->primary()) {
                        done(NotPrimary());
                      } else if (!confirmed.ok()) {

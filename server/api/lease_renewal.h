@@ -2,8 +2,8 @@
 //
 // A member that was held up may have lost the leadership without knowing it, while the new leader
 // counts a lease's time from the start of its own term. So a ReadIndex round that begins after the
-// request must first confirm the leadership. All waiting renewals share one round, and their leases
-// do not expire meanwhile.
+// request must first confirm the leadership. All waiting renewals share one round, and no lease
+// expires meanwhile.
 //
 // POST /leases is etcd's request for one lease. POST /leases/batch takes lease IDs, and answers
 // with the result of RenewAsLeader for each; both are big-endian numbers of 8 bytes.

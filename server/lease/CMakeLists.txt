@@ -1,3 +1,3 @@
 quorate_library(lease
-  SOURCES attached_keys.cc lessor.cc
+  SOURCES attached_keys.cc expiry_holds.cc lessor.cc
   USES base proto io storage mvcc)

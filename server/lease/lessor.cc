@@ -150,7 +150,7 @@ Result<std::int64_t> Lessor::Renew(LeaseId id) {
 }
 
 bool Lessor::HasExpired(LeaseId id, const Lease& lease) const {
-  return lease.expiry <= clock_.Now() && !renewing_.contains(id);
+  return lease.expiry <= holds_.Horizon(clock_.Now()) && !renewing_.contains(id);
 }
 
 bool Lessor::BeginRenewal(LeaseId id) {
@@ -202,8 +202,9 @@ std::vector<LeaseId> Lessor::TakeExpired(std::size_t count, std::chrono::nanosec
   std::vector<LeaseId> expired;
   if (QUORATE_SITE("lease.expires_later")) return expired;
   const Instant now = clock_.Now();
+  const Instant horizon = holds_.Horizon(now);
   for (const auto& [due, id] : queue_) {
-    if (expired.size() == count || due > now) break;
+    if (expired.size() == count || due > horizon) break;
     if (!renewing_.contains(id)) expired.push_back(id);
   }
   for (const LeaseId id : expired) {

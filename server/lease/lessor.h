@@ -31,6 +31,7 @@
 #include "foundation/base/result.h"
 #include "foundation/io/clock.h"
 #include "server/lease/attached_keys.h"
+#include "server/lease/expiry_holds.h"
 #include "server/mvcc/lease_book.h"
 #include "server/storage/backend.h"
 #include "server/storage/batch.h"
@@ -99,6 +100,11 @@ class Lessor final : public mvcc::LeaseBook {
   // check. Returns false if it has expired already; otherwise EndRenewal must follow.
   bool BeginRenewal(LeaseId id);
   void EndRenewal(LeaseId id);
+  // Protects the renewals that wait behind this one (expiry_holds.h). ReleaseExpiry must follow.
+  ExpiryHolds::Hold HoldExpiry() { return holds_.Begin(clock_.Now()); }
+  void ReleaseExpiry(ExpiryHolds::Hold hold, bool has_failed) {
+    holds_.End(hold, has_failed, clock_.Now());
+  }
 
   struct View {
     std::int64_t granted_ttl;    // seconds
@@ -146,6 +152,7 @@ class Lessor final : public mvcc::LeaseBook {
   std::map<LeaseId, Lease> leases_;
   std::set<std::pair<Instant, LeaseId>> queue_;  // the running leases, while primary
   std::multiset<LeaseId> renewing_;
+  ExpiryHolds holds_;
   Instant next_checkpoints_ = kNever;
   std::optional<LeaseId> checkpoints_from_;  // while they are being taken
 };

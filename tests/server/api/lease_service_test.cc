@@ -129,6 +129,34 @@ TEST_F(PeerKeepAliveTest, ALeaseDoesNotExpireWhileARenewalThatCameInTimeWaits) {
   EXPECT_EQ(lessor_.TakeExpired(1, seconds(1)).size(), 1U);
 }
 
+// During a long entry, a follower's further renewals waited behind its unanswered batches, and
+// their leases expired.
+TEST_F(PeerKeepAliveTest, ALeaseSurvivesWhileItsRenewalWaitsBehindAnother) {
+  clock_.Advance(seconds(10));
+  Ask(8);
+  for (const Status& outcome : {Status(Error{Code::kUnavailable, "timed out"}), Status()}) {
+    clock_.Advance(seconds(7));
+    Confirm(outcome);
+    clock_.Advance(std::chrono::milliseconds(500));
+    EXPECT_TRUE(lessor_.TakeExpired(1, seconds(1)).empty());
+    Ask(outcome.ok() ? 7 : 8);
+  }
+  answer_.reset();
+  clock_.Advance(seconds(2));
+  Confirm({});
+  EXPECT_TRUE(answer_.has_value() && answer_->ok());
+}
+
+TEST_F(PeerKeepAliveTest, AnAbandonedLeaseExpiresAlthoughSomeRenewalAlwaysWaits) {
+  Ask(8);
+  for (int second = 0; second < 13; ++second) {
+    clock_.Advance(seconds(1));
+    Ask(8);
+    Confirm({});
+  }
+  EXPECT_EQ(lessor_.TakeExpired(1, seconds(1)).size(), 1U);
+}
+
 TEST_F(PeerKeepAliveTest, ALateRenewalDoesNotDelayTheRevocation) {
   clock_.Advance(seconds(11));
   Ask(7);
