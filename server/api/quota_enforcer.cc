@@ -69,44 +69,60 @@ void QuotaEnforcer::Submit(const State& state, const auth::Caller& caller, Write
     if (!allowed.ok()) return write.propose(nullptr);
   }
   Refresh(state);
-  if (Decide(state, write)) return;
-  const budget::Flow flow =
-      std::hash<std::string_view>()(FirstSegmentOf(write.puts.begin()->first));
-  budget::ReservationPtr memory =
-      state.memory.delayed_writes->TryReserve(flow, write.request_bytes);
-  if (memory == nullptr) return write.call->Fail(errors::TooManyRequests());
-  ++counts_.delayed;
-  if (waiting_.empty()) ScheduleRetry(state);
-  waiting_.emplace_back(std::move(write), std::move(memory));
+  Advance(state, std::make_shared<Pending>(Pending{std::move(write)}));
+}
+
+void QuotaEnforcer::Advance(const State& state, std::shared_ptr<Pending> pending) {
+  const Next next = Decide(state, *pending);
+  if (next == Next::kNothing) return;
+  if (pending->memory == nullptr) {
+    const Write& write = pending->write;
+    const budget::Flow flow =
+        std::hash<std::string_view>()(FirstSegmentOf(write.puts.begin()->first));
+    pending->memory = state.memory.delayed_writes->TryReserve(flow, write.request_bytes);
+    if (pending->memory == nullptr) return write.call->Fail(errors::TooManyRequests());
+  }
+  if (next == Next::kWait) {
+    if (!std::exchange(pending->is_delayed, true)) ++counts_.delayed;
+    if (waiting_.empty()) ScheduleRetry(state);
+    return waiting_.push_back(std::move(pending));
+  }
+  state.node->Read(node::Consistency::kLinearizable, [this, &state, pending](const Status& read) {
+    if (!read.ok()) return pending->write.call->Fail(read.error());
+    pending->has_read = true;
+    Refresh(state);
+    Advance(state, pending);
+  });
 }
 
 void QuotaEnforcer::ScheduleRetry(const State& state) {
   state.environment->After(kQuotaRetry, [this, &state] {
-    waiting_.remove_if([&](const auto& waiting) { return Decide(state, waiting.first); });
-    if (!waiting_.empty()) ScheduleRetry(state);
+    for (auto& pending : std::exchange(waiting_, {})) Advance(state, std::move(pending));
   });
 }
 
-bool QuotaEnforcer::Decide(const State& state, const Write& write) {
-  if (write.call->cancelled()) return true;
+QuotaEnforcer::Next QuotaEnforcer::Decide(const State& state, const Pending& pending) {
+  const Write& write = pending.write;
+  if (write.call->cancelled()) return Next::kNothing;
   quota::WriteCosts costs = quota::CostsOf(write.puts, *state.store);
   std::erase_if(costs, [this](const auto& cost) { return settings_.LimitOf(cost.first) == 0; });
   quota::Admission admission = quota::Admission::kPropose;
   for (const auto& [segment, cost] : costs) {
-    if (state.store->meter() == nullptr) return false;
+    if (state.store->meter() == nullptr) return Next::kWait;
     const quota::Tenant tenant = TenantOf(state, segment);
     const quota::Database database{FreeDatabaseBytes(state),
                                    state.cluster->roster()->members.size(),
                                    state.limits.request_bytes_max};
     admission = std::max(admission, quota::Admit(cost, tenant, database));
     if (admission != quota::Admission::kRefuse) continue;
+    if (!pending.has_read) return Next::kRead;
     ++counts_.refused;
     write.call->Fail(QuotaExceeded(segment, tenant, cost));
-    return true;
+    return Next::kNothing;
   }
   if (admission == quota::Admission::kWaitForCompaction) awaits_compaction_ = true;
   if (admission == quota::Admission::kPropose) write.propose(MakePermit(costs));
-  return admission == quota::Admission::kPropose;
+  return admission == quota::Admission::kPropose ? Next::kNothing : Next::kWait;
 }
 
 quota::Tenant QuotaEnforcer::TenantOf(const State& state, std::string_view segment) const {

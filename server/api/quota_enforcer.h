@@ -2,7 +2,8 @@
 // prefixes.
 //
 // The quotas come from a key (base/prefix_quotas.h), and quota/admission.h has the rules. While
-// that key does not exist, no write comes here and nothing is counted.
+// that key does not exist, no write comes here and nothing is counted. A write is refused only
+// after a linearizable read: this member may not have applied an acknowledged deletion yet.
 //
 // Ownership: holds the calls that wait. Call DropWaiting before the transport is destroyed.
 // Thread: the raft+apply loop; enabled() and the end of a Permit on any.
@@ -60,10 +61,18 @@ class QuotaEnforcer {
     std::atomic<std::uint64_t> growth{0};
   };
   class Charge;
+  struct Pending {
+    Write write;
+    budget::ReservationPtr memory = nullptr;  // once it has had to wait
+    bool has_read = false;                    // a linearizable read has finished since it arrived
+    bool is_delayed = false;
+  };
+  enum class Next : std::uint8_t { kNothing, kRead, kWait };
 
   void Count(const State& state);
-  // Returns false if the write must wait.
-  bool Decide(const State& state, const Write& write);
+  void Advance(const State& state, std::shared_ptr<Pending> pending);
+  // Proposes or refuses the write, or returns what must happen first.
+  Next Decide(const State& state, const Pending& pending);
   quota::Tenant TenantOf(const State& state, std::string_view segment) const;
   Permit MakePermit(const quota::WriteCosts& costs);
   void ScheduleRetry(const State& state);
@@ -75,7 +84,7 @@ class QuotaEnforcer {
   bool counting_ = false;
   std::map<std::string, std::uint64_t, std::less<>> baselines_;
   std::map<std::string, std::shared_ptr<InFlight>, std::less<>> in_flight_;
-  std::list<std::pair<Write, budget::ReservationPtr>> waiting_;
+  std::list<std::shared_ptr<Pending>> waiting_;
   bool awaits_compaction_ = false;  // a write has done so since the last Tick
   quota::EarlyCompaction compaction_;
   Counts counts_;

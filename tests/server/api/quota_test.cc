@@ -32,6 +32,7 @@ class PrefixQuotaTest : public testing::Test {
       state_.quotas.Tick(state_);
       member_.node.Run();
       member_.environment.RunLater();
+      member_.node.Run();
     }
   }
   static auto Exceeded() { return testing::HasSubstr("quota exceeded for prefix /a/"); }
@@ -64,6 +65,17 @@ TEST_F(PrefixQuotaTest, ATenantFarAboveALoweredQuotaCanUpdateAndDeleteButNotCree
   EXPECT_EQ(Put("/a/0", 30000), "ok") << "the same size";
   for (int i = 0; i < 10; ++i) Delete("/a/" + std::to_string(i));
   EXPECT_EQ(Put("/a/new", 1), "ok");
+}
+
+// A member that had not applied an acknowledged deletion yet refused the next put.
+TEST_F(PrefixQuotaTest, ARefusalWaitsUntilTheMemberHasCaughtUp) {
+  Set(R"({"default":10000})");
+  ASSERT_EQ(Put("/a/1", 6000), "ok");
+  member_.node.before_read = [this] { Delete("/a/1"); };
+  EXPECT_EQ(Put("/a/2", 6000), "ok");
+  member_.node.before_read = [this] { Put(kQuotasKey, R"({"default":15000})"); };
+  EXPECT_EQ(Put("/a/3", 6000), "ok");
+  EXPECT_THAT(Put("/a/4", 6000), Exceeded());
 }
 
 TEST_F(PrefixQuotaTest, ANestedTransactionCountsAllItsPuts) {
