@@ -180,17 +180,20 @@ void QuotaEnforcer::Tick(const State& state) {
   Refresh(state);
   std::erase_if(in_flight_, [](const auto& total) { return total.second->bytes == 0; });
   const mvcc::Store& store = *state.store;
-  if (store.meter() == nullptr || state.limits.read_only) return;
-  for (auto& [segment, bytes] : baselines_)
-    bytes = std::min(bytes, store.meter()->Of(segment).live_bytes);
-  const bool is_crowded = state.node->leader() == state.identity.member &&
-                          store.meter()->old_bytes() > FreeDatabaseBytes(state);
-  const auto at =
-      compaction_.Tick(state.clock->Now(),
-                       {.revision = store.revision(),
-                        .compact_revision = store.compact_revision(),
-                        .compacting = store.finished_compact_revision() < store.compact_revision(),
-                        .pressure = std::exchange(awaits_compaction_, false) || is_crowded});
+  if (state.limits.read_only) return;
+  // Revisions are sampled without quotas too, so that the first quota knows the history's age.
+  quota::EarlyCompaction::Facts facts{
+      .revision = store.revision(),
+      .compact_revision = store.compact_revision(),
+      .compacting = store.finished_compact_revision() < store.compact_revision()};
+  if (store.meter() != nullptr) {
+    for (auto& [segment, bytes] : baselines_)
+      bytes = std::min(bytes, store.meter()->Of(segment).live_bytes);
+    facts.is_crowded = state.node->leader() == state.identity.member &&
+                       store.meter()->old_bytes() > FreeDatabaseBytes(state);
+    facts.writes_wait = std::exchange(awaits_compaction_, false);
+  }
+  const auto at = compaction_.Tick(state.clock->Now(), facts);
   if (!at) return;
   ++counts_.compactions;
   log::Info("compacting early, because old revisions fill the database", {{"revision", *at}});

@@ -16,10 +16,12 @@ std::optional<Revision> EarlyCompaction::Tick(io::Clock::Instant now, const Fact
   samples_.emplace_back(now, facts.revision);
   while (samples_.size() > 1 && now - samples_[1].first >= kKeptHistory.front())
     samples_.pop_front();
-  if (!facts.pressure) stage_ = 0;
-  if (!facts.pressure || facts.compacting) return std::nullopt;
+  const bool pressure = facts.is_crowded || facts.writes_wait;
+  if (!pressure) stage_ = 0;
+  if (!pressure || facts.compacting) return std::nullopt;
   for (std::size_t stage = stage_; stage < kKeptHistory.size(); ++stage) {
     const Revision at = RevisionAt(now - kKeptHistory[stage]);
+    if (at == Revision{0} && !facts.writes_wait) break;
     if (at <= std::max(facts.compact_revision, Revision{0})) continue;
     stage_ = std::min(stage + 1, kKeptHistory.size() - 1);
     return at;

@@ -1,7 +1,8 @@
 // EarlyCompaction: how far to compact when old revisions crowd a database that has quotas. PURE.
 //
 // A compaction takes the history of all tenants, so the first keeps five minutes. If the pressure
-// lasts, the next keeps one minute, and all further ones ten seconds.
+// lasts, the next keeps one minute, and all further ones ten seconds. A member that has not run for
+// that long skips a stage only if writes wait.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +21,8 @@ class EarlyCompaction {
     Revision revision;
     Revision compact_revision;
     bool compacting = false;
-    bool pressure = false;
+    bool is_crowded = false;   // old revisions exceed the free space
+    bool writes_wait = false;  // for a compaction
   };
 
   // Call about once a second. Returns the revision to compact now.

@@ -120,6 +120,20 @@ TEST_F(PrefixQuotaTest, RewritingOneKeyWaitsForACompactionThatKeepsTenSeconds) {
   EXPECT_GT(state_.store->compact_revision(), Revision{1});
 }
 
+// The first quota kept only ten seconds, because no older revision had been sampled.
+TEST_F(PrefixQuotaTest, TheFirstEarlyCompactionKeepsFiveMinutesIfNoWriteWaits) {
+  for (int i = 0; i < 5; ++i) Put("old", 900000);
+  const Revision old = state_.store->revision();
+  Wait(60);
+  Put("recent", 1);
+  Set(R"({"prefixes":{"/unused/":1000}})");
+  state_.applier->quota().SetUsed(apply::kQuotaDefault - 1000000);
+  Wait(230);
+  EXPECT_LT(state_.store->compact_revision(), Revision{1});
+  Wait(20);
+  EXPECT_EQ(state_.store->compact_revision(), old);
+}
+
 TEST_F(PrefixQuotaTest, AnInvalidValueIsReportedAndBlocksNobody) {
   for (const char* text : {"\xff", "[]", R"({"default":-1})", R"({"default":"1Mi"})",
                            R"({"prefixes":[1]})", R"({"prefixes":{"/a":1}})"}) {
