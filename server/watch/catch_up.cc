@@ -43,6 +43,7 @@ Status Hub::CatchUp(std::size_t rows_max, mvcc::ReadBudget& budget) {
   CHECK(store_.committed_revision() == store_.revision() && !in_large_revision_ && rows_max > 0);
   if (round_ == nullptr) {
     TakeOutFinished();
+    RetryProgressRequests();
     if (reading_.empty()) return {};
     BeginRound(rows_max, budget);
   }
@@ -164,6 +165,7 @@ void Hub::FinishRound() {
   round_watchers_.clear();
   sweep_next_ = std::min(sweep_next_, found.upto() + 1);
   CancelAtGap(found.upto(), found.gap_end());
+  RetryProgressRequests();
 }
 
 void Hub::Advance(Watcher& watcher, Revision upto) {

@@ -40,6 +40,7 @@ void Hub::Close(StreamId stream) {
   CHECK(found != streams_.end());
   for (const auto& [id, watcher] : found->second->watchers) Forget(*watcher);
   streams_.erase(found);
+  awaiting_progress_.erase(stream);
 }
 
 void Hub::Create(StreamId stream_id, const CreateRequest& request) {
@@ -114,15 +115,24 @@ void Hub::Cancel(StreamId stream_id, std::int64_t watch_id) {
   response.revision = store_.revision();
   response.canceled = true;
   CHECK(stream.sink->Offer(response));
+  if (awaiting_progress_.erase(stream_id) != 0) RequestProgress(stream_id);
 }
 
 void Hub::RequestProgress(StreamId stream_id) {
   Stream& stream = *FindStream(stream_id);
-  if (!Synced(stream)) return;
+  if (!Synced(stream)) {
+    const auto lags = [](const auto& entry) { return entry.second->lagging; };
+    if (std::ranges::any_of(stream.watchers, lags)) awaiting_progress_.insert(stream_id);
+    return;
+  }
   Response response;
   response.watch_id = kNoWatch;
   response.revision = store_.revision();
   CHECK(stream.sink->Offer(response));
+}
+
+void Hub::RetryProgressRequests() {
+  for (const StreamId stream : std::exchange(awaiting_progress_, {})) RequestProgress(stream);
 }
 
 bool Hub::Synced(const Stream& stream) const {

@@ -119,8 +119,8 @@ class Hub final : public mvcc::ChangeListener {
   // Answers through the Sink: canceled. An unknown id gets no answer. A watcher that the hub has
   // canceled, because its history was compacted, keeps its id until the client cancels it as well.
   void Cancel(StreamId stream, std::int64_t watch_id);
-  // A client asked for progress: answers once if every watcher of the stream is synced, else not at
-  // all.
+  // A client asked for progress: answers once, as soon as no watcher of the stream lags. A stream
+  // without watchers, or with one that starts in the future, gets no answer.
   void RequestProgress(StreamId stream);
   // The stream's progress timer has fired: sends an empty response for each synced watcher that
   // asked for progress notices and got nothing since the last call.
@@ -190,6 +190,7 @@ class Hub final : public mvcc::ChangeListener {
   void Forget(Watcher& watcher);
   Result<std::string> PreviousOf(std::string_view key, Revision revision);
   bool Synced(const Stream& stream) const;
+  void RetryProgressRequests();
   static Place PlaceOf(const Watcher& watcher) { return {watcher.next, watcher.lagging_since}; }
   void TakeOutFinished();
   Revision NextRoundFrom();
@@ -206,6 +207,7 @@ class Hub final : public mvcc::ChangeListener {
   Revision revision_;  // the newest that this hub has seen
   StreamId last_stream_ = 0;
   std::unordered_map<StreamId, std::unique_ptr<Stream>> streams_;
+  std::set<StreamId> awaiting_progress_;
   Matcher synced_;
   std::map<Place, Watcher*> reading_;  // the lagging ones that are not held
   std::size_t lagging_ = 0;            // those in reading_ and the held ones

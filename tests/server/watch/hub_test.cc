@@ -245,8 +245,28 @@ TEST_F(HubTest, ProgressNeverOvertakesAnEvent) {
   hub_->RequestProgress(stream_);  // it still reads the past
   EXPECT_THAT(Heard(), ElementsAre("w0 created @2"));
   CatchUp();
-  hub_->RequestProgress(stream_);
   EXPECT_THAT(Heard(), ElementsAre("w0 @2 put a=1:2", "w-1 @2"));
+  hub_->RequestProgress(stream_);
+  EXPECT_THAT(Heard(), ElementsAre("w-1 @2"));
+}
+
+// A large deletion makes its watchers lag, and their progress requests were dropped.
+TEST_F(HubTest, AProgressRequestIsAnsweredAfterALargeChange) {
+  hub_->Create(stream_, {.key = "a"});
+  hub_->OnLargeChange(Revision{2}, "a", false);
+  Put("a", "1");
+  hub_->RequestProgress(stream_);
+  CatchUp();
+  EXPECT_THAT(Heard(), ElementsAre("w0 created @1", "w0 @2 put a=1:2", "w-1 @2"));
+}
+
+TEST_F(HubTest, AProgressRequestIsAnsweredWhenTheLaggingWatcherIsCanceled) {
+  Put("a", "1");
+  hub_->Create(stream_, {.key = "a", .start_revision = 2});
+  hub_->Create(stream_, {.key = "b"});
+  hub_->RequestProgress(stream_);
+  hub_->Cancel(stream_, 0);
+  EXPECT_THAT(Heard(), testing::Contains("w-1 @2"));
 }
 
 TEST_F(HubTest, PeriodicProgressSkipsWatchersThatHeardSomething) {
