@@ -67,7 +67,7 @@ std::optional<ExitReason> RefuseForeignName(std::string_view name, const members
                                             const raft::Start& start, MemberId self,
                                             std::string_view data_dir) {
   const auto names = NamesOf(roster, start);
-  if (!names.contains(self)) return std::nullopt;
+  if (!names.contains(self) || names.at(self) == name) return std::nullopt;
   for (const auto& [id, other] : names) {
     if (id == self || other != name) continue;
     return ExitReason{ExitCode::kWrongIdentity,

@@ -32,10 +32,10 @@ Result<std::unique_ptr<io::File>> LockDirectory(io::Disk& disk,
 std::optional<ExitReason> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
                                              std::string_view data_dir);
 
-// Returns an ExitReason if another member of this cluster has our name: then the data directory
-// belongs to a different member. The store may be far behind, so the committed entries in `start`
-// count, too. If the directory does not know its own member yet, it may still list members that
-// were removed since, and nothing is refused.
+// Returns an ExitReason if another member of this cluster has our name, and the directory's own
+// member has not: then the data directory belongs to a different member. The store may be far
+// behind, so the committed entries in `start` count, too. If the directory does not know its own
+// member yet, it may still list members that were removed since, and nothing is refused.
 std::optional<ExitReason> RefuseForeignName(std::string_view name, const membership::Roster& roster,
                                             const raft::Start& start, MemberId self,
                                             std::string_view data_dir);

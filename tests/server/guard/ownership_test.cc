@@ -31,6 +31,15 @@ TEST(OwnershipTest, OnlyTheExpectedClustersDirectoryIsUsed) {
   EXPECT_THAT(ending->message, HasSubstr("belongs to cluster 8, not to the expected 7"));
 }
 
+// A replacement joined under the name of a listed member, and then neither could restart.
+TEST(OwnershipTest, TwoMembersMayHaveOneName) {
+  membership::Roster roster;
+  roster.members[MemberId{1}].name = "a";
+  roster.members[MemberId{2}].name = "a";
+  EXPECT_FALSE(RefuseForeignName("a", roster, {}, MemberId{1}, "/d"));
+  EXPECT_FALSE(RefuseForeignName("a", roster, {}, MemberId{2}, "/d"));
+}
+
 TEST(OwnershipTest, AnotherMembersDirectoryIsDetectedByName) {
   membership::Roster roster;
   roster.members[MemberId{1}].name = "a";
