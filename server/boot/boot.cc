@@ -11,6 +11,7 @@
 #include "server/boot/logged_members.h"
 #include "server/boot/member_budget.h"
 #include "server/guard/ownership.h"
+#include "server/process/file_owner.h"
 #include "server/raft/core.h"
 #include "server/snapshot/database_checksums.h"
 #include "server/snapshot/member_rows.h"
@@ -41,12 +42,20 @@ class Booting {
 
   std::variant<Boot, guard::ExitReason> Run() {
     Result<Step> outcome = Go();
-    if (!outcome.ok()) return ToExitReason(outcome.error());
+    if (!outcome.ok()) return ToExitReason(WithOwner(outcome.error()));
     if (*outcome) return **outcome;
     return std::move(boot_);
   }
 
  private:
+  Error WithOwner(Error error) const {
+    if (error.code != Code::kPermissionDenied) return error;
+    auto owner = process::DescribeForeignOwner(MemberDirectory(options_));
+    if (!owner) owner = process::DescribeForeignOwner(options_.wal_dir);
+    if (owner) error.message += "; " + *owner;
+    return error;
+  }
+
   Result<Step> Go() {
     // This comes before Lock, which creates the directory that the restore has to create.
     if (Step step = TRY(RefuseUnfinishedRestore(options_, disk_))) return step;

@@ -1,6 +1,7 @@
 """Members that start on imported, copied or forced data directories, or with other flags than before."""
 import pathlib
 import shutil
+import subprocess
 import unittest
 
 from changing_cluster import ETCD_3_6, QUORATE, ChangingClusterTest, peer_url
@@ -187,6 +188,25 @@ class EmptiedStoreTest(ChangingClusterTest):
     def test_a_slow_etcd_is_not_compared(self) -> None:
         self.compact_slowly_on(ETCD_3_6)
         self.assert_healthy_after_checks("hash_check_unknown")
+
+
+class StartAdviceTest(ChangingClusterTest):
+    def test_files_of_root_are_reported_with_a_command_that_repairs_them(self) -> None:
+        self.work.chmod(0o755)
+        as_user = self.work / "as-user"
+        server = shutil.copy(QUORATE, self.work)
+        as_user.write_text(f'#!/bin/sh\nexec setpriv --reuid=1234 --regid=1234 --clear-groups {server} "$@"\n')
+        as_user.chmod(0o755)
+        self.data(1).mkdir()
+        shutil.chown(self.data(1), 1234)
+        for program in (as_user, QUORATE):
+            self.serve(1, server=program)
+            self.stop(1)
+        self.start_member(1, 1, server=as_user)
+        self.assertEqual(self.members[1].wait(PATIENCE), 1)
+        self.assertIn("belongs to user 0, but the server runs as user 1234; run `chown", self.log())
+        subprocess.run(self.log().split("`")[-2].split(), cwd=self.work, check=True)
+        self.serve(1, server=as_user)
 
 
 if __name__ == "__main__":
