@@ -64,6 +64,15 @@ std::optional<guard::ExitReason> RefuseBootstrap(const config::Options& options)
           "formed here; join the running one with --initial-cluster-state=existing"};
 }
 
+// Whether the running cluster's list lacks this member.
+bool LacksUs(const config::Options& options, const std::vector<Member>& local,
+             const RemoteCluster& remote) {
+  const std::vector<std::string>& own = FindNamed(local, options.name)->peer_urls;
+  return std::ranges::none_of(remote.members, [&](const Member& member) {
+    return std::ranges::find_first_of(member.peer_urls, own) != member.peer_urls.end();
+  });
+}
+
 std::variant<Formation, guard::ExitReason> FormNew(const config::Options& options,
                                                    const UrlsByName& cluster,
                                                    const AskMembers& ask) {
@@ -77,12 +86,21 @@ std::variant<Formation, guard::ExitReason> FormNew(const config::Options& option
   if (auto ending = RefuseBootstrap(options)) return *ending;
   if (auto ending = CheckExpected(options, formation.cluster)) return *ending;
   bool started_before = false;
+  bool added_again = false;
   ask({OtherUrls(cluster, options.name), kBootstrappedPatience, true},
       [&](const std::string&, const Result<RemoteCluster>& remote) {
         const Member* self = remote.ok() ? FindId(remote->members, formation.self) : nullptr;
         started_before = self != nullptr && !self->client_urls.empty();
-        return started_before;
+        added_again = remote.ok() && self == nullptr && remote->id == formation.cluster &&
+                      !LacksUs(options, formation.members, *remote);
+        return started_before || added_again;
       });
+  if (added_again) {
+    return guard::ExitReason{ExitCode::kStartFailed,
+                             "member " + options.name +
+                                 " was added to a running cluster, but --initial-cluster-state is "
+                                 "new; start it with --initial-cluster-state=existing"};
+  }
   if (started_before) {
     return guard::ExitReason{
         ExitCode::kStartFailed,
@@ -100,15 +118,6 @@ bool HasStarted(const config::Options& options, const std::vector<Member>& local
   if (!matched.ok()) return false;
   const Member* before = FindId(remote.members, FindNamed(*matched, options.name)->id);
   return before != nullptr && !before->client_urls.empty();
-}
-
-// Whether the running cluster's list lacks this member.
-bool LacksUs(const config::Options& options, const std::vector<Member>& local,
-             const RemoteCluster& remote) {
-  const std::vector<std::string>& own = FindNamed(local, options.name)->peer_urls;
-  return std::ranges::none_of(remote.members, [&](const Member& member) {
-    return std::ranges::find_first_of(member.peer_urls, own) != member.peer_urls.end();
-  });
 }
 
 std::variant<Formation, guard::ExitReason> JoinCluster(const config::Options& options,

@@ -90,7 +90,8 @@ ExitReason ForgottenMember(MemberId self, MemberId caller) {
               " of this cluster connected, but the data directory of " + ToHex(self.value) +
               ", its only voter, has never heard of it: the directory was emptied or restored "
               "while the cluster kept running. Remove this member and add it again with an empty "
-              "data directory; if you restored the whole cluster, stop the members of the old one"};
+              "data directory and --initial-cluster-state=existing; if you restored the whole "
+              "cluster, stop the members of the old one"};
 }
 
 }  // namespace quorate::server::guard

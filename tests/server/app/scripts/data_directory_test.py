@@ -208,6 +208,18 @@ class StartAdviceTest(ChangingClusterTest):
         subprocess.run(self.log().split("`")[-2].split(), cwd=self.work, check=True)
         self.serve(1, server=as_user)
 
+    def test_a_member_that_was_added_again_is_told_to_join(self) -> None:
+        self.start(LENIENT, size=3)
+        self.ctl("put", "k", "v")
+        self.kill(3)
+        shutil.rmtree(self.data(3))
+        self.ctl_when_ready("member", "remove", self.id_of(3))
+        self.ctl_when_ready("member", "add", "m3", "--peer-urls", peer_url(3))
+        self.start_member(3, 3)
+        self.assertNotEqual(self.members[3].wait(PATIENCE), 0)
+        self.assertIn("--initial-cluster-state=existing", self.log("m3").splitlines()[-1])
+        self.serve(3, "--initial-cluster-state=existing")
+
 
 if __name__ == "__main__":
     isolate()
