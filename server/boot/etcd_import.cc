@@ -54,15 +54,26 @@ raft::ConfState ToConfState(const membership::Roster& roster) {
   return state;
 }
 
+// As in etcd 3.6, skipping the check covers the snapshot, but not v2 writes in the log after it.
+Result<std::optional<membership::Roster>> ReadV2Members(const config::Options& options,
+                                                        std::string_view v2_store) {
+  auto members = membership::ParseV2Store(v2_store);
+  if (members.ok() || members.error().code != Code::kUnimplemented || !options.skip_v2_check) {
+    return members;
+  }
+  log::Warn("not importing etcd's v2 data, because of --v2-deprecation=write-only-skip-check");
+  return membership::ParseV2Store(v2_store, membership::V2Data::kIgnore);
+}
+
 // Gives an empty `cluster` the members as of the mark. Returns whether their URLs are known too.
-Result<bool> LoadMembersAtMark(io::Disk& disk, const ImportPaths& paths,
+Result<bool> LoadMembersAtMark(const config::Options& options, io::Disk& disk,
                                const wal::SnapshotMark& mark,
                                const snapshot::EtcdDatabase& database,
                                membership::Cluster& cluster) {
   if (mark.index == LogIndex{}) return true;
-  const auto file = TRY(snapshot::FindSnapFile(disk, paths.snap, mark.index));
+  const auto file = TRY(snapshot::FindSnapFile(disk, ImportPaths(options).snap, mark.index));
   std::optional<membership::Roster> v2;
-  if (file) v2 = TRY(membership::ParseV2Store(file->data.view()));
+  if (file) v2 = TRY(ReadV2Members(options, file->data.view()));
   // The marks of etcd 3.4 have no ConfState.
   const raft::ConfState state =
       mark.conf_state.value_or(file ? file->metadata.conf_state : database.conf_state);
@@ -143,7 +154,7 @@ Result<EtcdDirectory> InspectEtcdDirectory(const config::Options& options, io::D
                  .compacted = {mark->index, mark->term},
                  .entries = std::move(log.entries)};
   membership::Cluster cluster(log.metadata.cluster, options.max_learners);
-  const bool has_urls = TRY(LoadMembersAtMark(disk, paths, *mark, database, cluster));
+  const bool has_urls = TRY(LoadMembersAtMark(options, disk, *mark, database, cluster));
   TRY(FollowLog(database, has_urls, cluster, found));
   if (found.members.empty() && database.index != LogIndex{}) return mismatch;
   return found;

@@ -55,28 +55,27 @@ constexpr auto kRenamedInEtcd36 = std::to_array<std::string_view>(
      "memory-mlock", "peer-skip-client-san-verification", "snapshot-catchup-entries",
      "warning-apply-duration", "warning-unary-request-duration", "watch-progress-notify-interval"});
 
-Status CheckV2Stage(std::string_view value) {
-  if (value == "write-only" || value == "write-only-drop-data" || value == "gone" ||
-      value == "write-only-skip-check") {
-    return {};
+Status SetV2Stage(Options& options, std::string_view value) {
+  options.skip_v2_check = value == "write-only-skip-check";
+  if (options.skip_v2_check || value == "write-only") return {};
+  if (value != "write-only-drop-data" && value != "gone") {
+    return Error{Code::kInvalidArgument, "invalid value \"" + std::string(value) + "\""};
   }
-  return Error{Code::kInvalidArgument, "invalid value \"" + std::string(value) + "\""};
+  options.warnings.emplace_back(
+      "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is "
+      "enforced, ignoring user input");
+  return {};
 }
 
 // etcd's warnings about flags that it is going to remove.
 std::string_view DeprecationOf(std::string_view name) {
-  if (name == "max-snapshots") {
-    return "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8";
-  }
-  if (name != "v2-deprecation") return "";
-  return "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is "
-         "enforced, ignoring user input";
+  if (name != "max-snapshots") return "";
+  return "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8";
 }
 
 // Numbers, durations and booleans must be valid even for a flag without effect, so that a wrong
 // command line is noticed. The default value shows the type.
 Status CheckType(const Flag& flag, std::string_view value) {
-  if (flag.name == "v2-deprecation") return CheckV2Stage(value);
   if (flag.is_bool) {
     TRY(ParseBool(value));
   } else if (ParseSigned(flag.default_text).ok()) {
@@ -100,6 +99,10 @@ const auto kFlags = std::to_array<Flag>({
     Works("data-dir", kMember, "<name>.etcd", "path to the data directory", SetText<&O::data_dir>),
     Works("wal-dir", kMember, "<data-dir>/member/wal",
           "path to a dedicated directory for the write-ahead log", SetText<&O::wal_dir>),
+    Works("v2-deprecation", kMember, "write-only",
+          "write-only-skip-check imports an etcd data directory without its v2 data, instead of "
+          "refusing it",
+          SetV2Stage),
     Works("snapshot-count", kMember, "10000", "number of applied entries between Raft snapshots",
           SetUnsigned<&O::snapshot_count>),
     Works("snapshot-catchup-entries", kMember, "5000",
@@ -404,7 +407,6 @@ const auto kFlags = std::to_array<Flag>({
     NoEffect("raft-read-timeout", "5s", "the timeout of peer streams is always 5 s"),
     NoEffect("raft-write-timeout", "5s", "the timeout of peer streams is always 5 s"),
     NoEffect("unsafe-no-fsync", "false", "the WAL is always synced", kBool),
-    NoEffect("v2-deprecation", "write-only", "there is no v2 store"),
     NoEffect("enable-pprof", "false", "there is no Go profile to serve", kBool),
     NoEffect("stop-grpc-service-on-defrag", "false", "defragmentation does not block requests",
              kBool),

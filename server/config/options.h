@@ -126,6 +126,8 @@ struct Options {
   std::chrono::nanoseconds auto_compaction_period{};
   std::int64_t auto_compaction_revisions = 0;
 
+  bool skip_v2_check = false;  // --v2-deprecation=write-only-skip-check
+
   // Corruption checks. Unlike in etcd, they are on by default.
   bool initial_corrupt_check = true;  // gate InitialCorruptCheck
   bool compact_hash_check = true;     // gate CompactHashCheck

@@ -126,11 +126,11 @@ std::string ToV2Store(const Roster& roster) {
   return DumpJson(store);
 }
 
-Result<std::optional<Roster>> ParseV2Store(std::string_view json) {
+Result<std::optional<Roster>> ParseV2Store(std::string_view json, V2Data data) {
   if (!CheckNesting(json).ok()) return V2DataError("deeply nested keys");
   const nlohmann::json store = ParseJson(json);
   const nlohmann::json& top = ChildrenOf(ObjectAt(store, "Root"));
-  TRY(CheckNoClientData(top));
+  if (data == V2Data::kRefuse) TRY(CheckNoClientData(top));
   const nlohmann::json& cluster = ObjectAt(top, "0");
   Roster roster;
   for (const auto& [name, node] : ChildrenOf(ObjectAt(ChildrenOf(cluster), "members")).items()) {

@@ -15,6 +15,7 @@
 // Source: etcd server/etcdserver/api/v2store and api/membership/storev2.go.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,9 +26,12 @@ namespace quorate::server::membership {
 
 std::string ToV2Store(const Roster& roster);
 
+// What to do about clients' keys, users and roles in a v2 store.
+enum class V2Data : std::uint8_t { kRefuse, kIgnore };
+
 // Reads the members, the removed ids and the version. nullopt: the text is no v2 store, or has no
-// members. Errors: V2DataError if clients have keys, users or roles in it; kDataLoss.
-Result<std::optional<Roster>> ParseV2Store(std::string_view json);
+// members. Errors: V2DataError for refused data; kDataLoss.
+Result<std::optional<Roster>> ParseV2Store(std::string_view json, V2Data data = V2Data::kRefuse);
 
 // The refusal of v2 data at this path, with advice. Its code is kUnimplemented.
 Error V2DataError(std::string_view path);

@@ -153,6 +153,20 @@ class V2Test(HistoryTest):
         self.serve(1)
         self.assertEqual(self.value("f"), "v")
 
+    def test_skip_check_ignores_keys_in_the_snapshot_but_not_in_the_log(self) -> None:
+        skip = "--v2-deprecation=write-only-skip-check"
+        self.assertEqual(http("/v2/keys/old?value=dropped", method="PUT")[0], 201)
+        self.stop(1)
+        self.assert_refused(11, "v2 store is in use (/1/old)", skip)
+        self.serve_v2()
+        self.fill(150)
+        self.stop(1)
+        self.serve(1, skip)
+        self.assertIn("not importing etcd's v2 data", self.log())
+        self.stop(1)
+        self.serve(1)
+        self.assertEqual(self.value("f"), "v")
+
     def test_a_learner_refuses_snapshots_until_the_keys_are_deleted(self) -> None:
         http("/v2/keys/old?value=kept", method="PUT")
         self.fill(5300)
