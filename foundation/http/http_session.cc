@@ -44,7 +44,10 @@ void HttpSession::Begin(std::string_view already_read) {
 
 void HttpSession::Drain() {
   draining_ = true;
-  if (phase_ == Phase::kHead) connection_->CloseWhenFlushed();
+  if (phase_ != Phase::kHead) return;
+  // CloseWhenFlushed waits for the client to close too, but nobody reads a pooled connection.
+  if (connection_->buffered_bytes() == 0) return connection_->Close();
+  connection_->CloseWhenFlushed();
 }
 
 void HttpSession::ArmTimer(std::chrono::milliseconds patience) {

@@ -2,6 +2,8 @@
 import json
 import queue
 import signal
+import socket
+import time
 import unittest
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
@@ -77,6 +79,19 @@ class DrainingTest(MembersTest):
         self.assertIn(b"new", next(staying))
         self.members[1].terminate()
         self.assertRaisesRegex(Exception, "the server is stopping", list, staying)
+
+    def test_a_stop_waits_for_neither_a_json_watch_nor_an_idle_connection(self):
+        """Each made every stop last the whole drain timeout of 3 s, so one shorter stop is proof enough."""
+        def stops_before_the_timeout():
+            self.start()
+            with self.json_watch(), socket.create_connection(("127.0.0.1", 12379), PATIENCE) as idle:
+                idle.sendall(b"GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n")
+                self.assertIn(b"200 OK", idle.recv(4096))
+                began = time.monotonic()
+                self.members[1].terminate()
+                self.members[1].wait(PATIENCE)
+                return time.monotonic() - began < 3
+        eventually(stops_before_the_timeout)
 
     def test_without_draining_the_go_client_waits_too(self):
         self.start("--quorate-drain-clients=false", size=3)
