@@ -57,18 +57,18 @@ var installPostgres = sync.OnceValues(func() (p postgres, err error) {
 })
 
 // The timing is Patroni's default, but for a loop_wait of 5 s instead of 10, with which a stall of 6 s meets a cycle.
-// Without use_proxies, Patroni learns all members from the first.
+// Without use_proxies, Patroni would discover the members, and begin with a random one.
 const patroniConfiguration = `
 scope: %[1]s
 name: node
-etcd3: {hosts: ["%[2]s"], use_proxies: %[3]t}
-restapi: {listen: "%[4]s", connect_address: "%[4]s"}
+etcd3: {hosts: "%[2]s", use_proxies: true}
+restapi: {listen: "%[3]s", connect_address: "%[3]s"}
 postgresql:
-  listen: "%[5]s"
-  connect_address: "%[5]s"
-  bin_dir: %[6]s
-  data_dir: %[7]s
-  pgpass: %[7]s/pgpass
+  listen: "%[4]s"
+  connect_address: "%[4]s"
+  bin_dir: %[5]s
+  data_dir: %[6]s
+  pgpass: %[6]s/pgpass
   authentication: {superuser: {username: postgres}, replication: {username: postgres}}
 `
 const patroniTiming = `{"ttl": 30, "loop_wait": 5, "retry_timeout": 10}`
@@ -84,10 +84,9 @@ python3 -m patroni "$2.yaml"
 func startPatroni(m *matrixRun, c *cell) error {
 	postgres, _ := installPostgres() // it has succeeded before
 	data, address, scope := filepath.Join(m.dir, scratchDir, c.name), m.cluster.NewProxyAddress(), "/service/"+c.name
-	c.endpoints = c.endpoints[:1]
 	c.keys = map[asset]string{assetLease: scope + "/members/", assetLock: scope + "/leader"}
 	configuration := fmt.Appendf(nil, patroniConfiguration,
-		c.name, c.endpoints[0], c.route != allEndpoints, m.cluster.NewProxyAddress(), address, postgres.bin, data)
+		c.name, strings.Join(c.endpoints, ","), m.cluster.NewProxyAddress(), address, postgres.bin, data)
 	err := errors.Join(
 		os.CopyFS(data, os.DirFS(postgres.template)),
 		os.Chmod(data, 0o700),

@@ -32,7 +32,7 @@ var faults = []fault{
 	stall(30 * time.Second),
 	{name: "cut-one", description: "the member is cut off from its peers for 30 s", inject: cutTarget, relays: true, long: true},
 	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, relays: true, long: true, hitsAll: true},
-	{name: "restart", description: "the member gets SIGTERM, and starts 3 s after its exit", inject: restartTarget},
+	{name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget},
 	{
 		name:        "slow-reader",
 		description: "another client reads a JSON list of 25 MB at 500 kB/s, for 25 s",
@@ -84,7 +84,8 @@ func cutAll(m *matrixRun) error {
 	return m.wait(25 * time.Second)
 }
 
-func restartTarget(m *matrixRun) error { return m.target.Restart(m.ctx, 3*time.Second) }
+// The downtime is longer than the pause between calls, so at least one call finds no server.
+func restartTarget(m *matrixRun) error { return m.target.Restart(m.ctx, 2*time.Second) }
 
 func readSlowly(m *matrixRun) error {
 	wait := func(*run, *cluster.Member) error { return m.wait(25 * time.Second) }
