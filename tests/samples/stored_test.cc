@@ -168,12 +168,15 @@ TEST_P(StoredArchiveTest, TheEncryptedBackupAndItsArchiveAreRestored) {
 const Sample kFirst{"3178d3e", 150, 50'000};
 const Sample kSecond{"b7c855ef", 20, 12'000};
 const Sample kThird{"92c3de53", 20, 12'000};
+const Sample kFourth{"2a9d5df1", 20, 12'000};
 std::string NameOf(const testing::TestParamInfo<Sample>& info) {
   return "Of" + info.param.commit;
 }
 
-INSTANTIATE_TEST_SUITE_P(Released, StoredTest, testing::Values(kFirst, kSecond, kThird), NameOf);
-INSTANTIATE_TEST_SUITE_P(Released, StoredArchiveTest, testing::Values(kSecond, kThird), NameOf);
+INSTANTIATE_TEST_SUITE_P(Released, StoredTest, testing::Values(kFirst, kSecond, kThird, kFourth),
+                         NameOf);
+INSTANTIATE_TEST_SUITE_P(Released, StoredArchiveTest, testing::Values(kSecond, kThird, kFourth),
+                         NameOf);
 
 }  // namespace
 }  // namespace quorate::test
