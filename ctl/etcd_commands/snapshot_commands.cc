@@ -31,6 +31,9 @@ Status RequireComplete(io::Disk& disk, const std::string& path) {
 // Writes to path + ".part". The file gets its name only when it is complete and synced.
 Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Client& client,
                                            const std::string& endpoint, const std::string& path) {
+  if (const auto target = session.disk().Stat(path); target.ok() && target->directory) {
+    return Error{Code::kInvalidArgument, path + " is a directory; name the snapshot file to write"};
+  }
   const std::string part = path + ".part";
   auto opened = session.disk().Open(part, io::OpenMode::kTruncate);
   if (!opened.ok()) {
@@ -49,13 +52,15 @@ Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Cl
           return {};
         });
   }();
+  if (fetched.ok()) {
+    if (const Status synced = file->Sync(); !synced.ok()) fetched = synced.error();
+  }
   if (!fetched.ok()) {
     file.reset();
     const Status removed = session.disk().Remove(part);
     return removed.ok() ? std::move(fetched).error()
                         : Annotate(std::move(fetched).error(), "left behind " + part);
   }
-  TRY(file->Sync());
   file.reset();
   // An incomplete file is kept, because it may be all that a damaged member can still give.
   TRY(RequireComplete(session.disk(), part));

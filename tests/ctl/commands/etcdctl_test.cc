@@ -2,6 +2,8 @@
 // exit code, standard output and error lines must be equal byte for byte.
 #include <gmock/gmock.h>
 
+#include <filesystem>
+
 #include "tests/ctl/commands/masks.h"
 #include "tests/peers/etcd.h"
 #include "tests/support/root.h"
@@ -356,6 +358,19 @@ TEST(EtcdctlTest, ASavedSnapshotSatisfiesEtcdutl) {
   const auto status = RunCommand({Part("etcdutl"), "snapshot", "status", path});
   EXPECT_EQ(status.exit, 0) << status.err;
   EXPECT_THAT(status.out, testing::HasSubstr(", 2, 1, "));
+}
+
+TEST(EtcdctlTest, ADirectoryAsTheTargetOfASnapshotIsRefusedAndNoFileIsLeft) {
+  EtcdServer server(test::Program("quorate-server"));
+  ASSERT_TRUE(server.AwaitHealthy()) << server.Log();
+  const test::ScratchDirectory scratch;
+  for (const std::string& path : {scratch.path(), scratch.path() + "/"}) {
+    const auto saved = RunCommand(
+        {test::Program("etcdctl"), "--endpoints", server.endpoint(), "snapshot", "save", path});
+    EXPECT_EQ(saved.exit, 5);
+    EXPECT_THAT(saved.err, testing::HasSubstr("is a directory"));
+    EXPECT_FALSE(std::filesystem::exists(path + ".part"));
+  }
 }
 
 TEST(EtcdctlTest, AStreamedGetPrintsWhatGetPrints) {
