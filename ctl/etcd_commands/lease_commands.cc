@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <ostream>
 
 #include "ctl/cli/numbers.h"
@@ -9,6 +10,7 @@
 #include "ctl/output/text.h"
 #include "foundation/base/etcd_errors.h"
 #include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/outage.h"
 
 namespace quorate::ctl::etcd_commands {
 namespace {
@@ -79,24 +81,32 @@ cli::Exit ListLeases(cli::Session& session) {
   return session.Show(output::PrintLeases(session.style(), *response));
 }
 
-// Renews the lease after each third of its time, until the lease is gone. Next waits for the pause
-// between renewals.
+cli::Exit ReportExpiry(cli::Session& session, LeaseId id) {
+  session.out() << "lease " << output::ZeroHex(id.value) << " expired or revoked.\n";
+  return cli::Exit::Ok();
+}
+
+// Renews the lease after each third of its time, until the lease is gone or, as in etcdctl, its
+// whole time has passed without a response. Next waits for the pause between renewals.
 cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, LeaseId id) {
   etcdserverpb::LeaseKeepAliveRequest request;
   request.set_id(id.value);
   // A member that does not respond is left while the lease still has time.
   std::chrono::milliseconds pause(2000);
-  while (true) {
+  std::optional<io::Clock::Instant> renewed;
+  std::chrono::seconds ttl(0);
+  while (!renewed || session.clock().Now() - *renewed < ttl) {
     auto stream = client.Open(etcdclient::kLeaseKeepAlive, {});
-    if (!stream.ok()) return cli::Exit::Failed(stream.error());
-    while ((*stream)->Write(request).ok()) {
+    if (!stream.ok() && (!renewed || !etcdclient::IsOutage(stream.error()))) {
+      return cli::Exit::Failed(stream.error());
+    }
+    while (stream.ok() && (*stream)->Write(request).ok()) {
       etcdserverpb::LeaseKeepAliveResponse response;
       const auto read = (*stream)->Next(response, pause);
       if (!read.ok() || *read != etcdclient::Stream::Read::kMessage) break;
-      if (response.ttl() <= 0) {
-        session.out() << "lease " << output::ZeroHex(id.value) << " expired or revoked.\n";
-        return cli::Exit::Ok();
-      }
+      if (response.ttl() <= 0) return ReportExpiry(session, id);
+      renewed = session.clock().Now();
+      ttl = std::chrono::seconds(response.ttl());
       cli::Exit shown = session.Show(output::PrintLeaseKeepAlive(session.style(), response));
       if (shown.code != 0) return shown;
       pause = std::max(std::chrono::milliseconds(500),
@@ -104,7 +114,9 @@ cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, Le
       const auto idle = (*stream)->Next(response, pause);
       if (!idle.ok() || *idle == etcdclient::Stream::Read::kEnd) break;
     }
+    etcdclient::PauseBeforeRetry();
   }
+  return ReportExpiry(session, id);
 }
 
 cli::Exit KeepAlive(cli::Session& session, const LeaseFlags& flags) {

@@ -7,6 +7,7 @@
 #include "ctl/etcd_commands/operations.h"
 #include "ctl/output/text.h"
 #include "foundation/base/strings.h"
+#include "foundation/etcdclient/outage.h"
 #include "foundation/etcdclient/watch.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -16,6 +17,7 @@ using etcdserverpb::TxnRequest;
 
 constexpr std::chrono::milliseconds kSignalCheck{200};  // how quickly a signal is noticed
 constexpr std::chrono::seconds kTell{30};               // time between two printed counts
+constexpr std::chrono::milliseconds kNoTimeout{0};
 constexpr std::int64_t kKeysOfARead = 1000;
 
 struct MirrorFlags {
@@ -68,13 +70,25 @@ class Mirror {
     return (flags_.no_dest_prefix ? "" : flags_.dest_prefix) + key.substr(flags_.prefix.size());
   }
 
+  Status CheckSignals() const {
+    if (session_.Interrupted()) return Error{Code::kCancelled, "context canceled"};
+    return {};
+  }
+
+  // Only the first call fails if the source is unreachable, because its address may be wrong.
+  template <typename Call>
+  auto CallSource(const Call& call) {
+    if (!std::exchange(started_, true)) return call();
+    return etcdclient::RepeatDuringOutage([this] { return CheckSignals(); }, call);
+  }
+
   // Copies all keys as they were at one revision, page by page.
   Result<Revision> CopyAll() {
     etcdserverpb::RangeRequest range;
     CoverPrefix(range, flags_.prefix);
     range.set_limit(kKeysOfARead);
     while (true) {
-      const auto page = TRY(from_.Range(range));
+      const auto page = TRY(CallSource([&] { return from_.Range(range); }));
       if (range.revision() == 0) range.set_revision(page.header().revision());
       for (const auto& kv : page.kvs()) {
         AddPut(kv);
@@ -93,7 +107,7 @@ class Mirror {
     CoverPrefix(request, flags_.prefix);
     request.set_start_revision(next.value);
     if (session_.Interrupted()) return {};
-    auto watch = TRY(etcdclient::Watch::Start(from_, request));
+    auto watch = TRY(CallSource([&] { return etcdclient::Watch::Start(from_, request); }));
     while (!session_.Interrupted()) {
       Tell();
       const auto response =
@@ -135,9 +149,19 @@ class Mirror {
     return Send();
   }
 
+  // A transaction that may have arrived is not repeated: the first copy could be applied late, over
+  // newer values.
   Status Send() {
     if (batch_.success().empty()) return {};
-    TRY(to_.Txn(std::exchange(batch_, TxnRequest())));
+    for (bool first = true;; first = false) {
+      const auto sent = to_.Txn(batch_, {.timeout = kNoTimeout, .one_round = true});
+      if (sent.ok()) break;
+      if (sent.error().reason != etcdclient::kReasonNotSent) return sent.error();
+      if (first) session_.err() << "waiting for the destination: " << sent.error().message << "\n";
+      TRY(CheckSignals());
+      etcdclient::PauseBeforeRetry();
+    }
+    batch_ = TxnRequest();
     Tell();
     return {};
   }
@@ -152,6 +176,7 @@ class Mirror {
   etcdclient::Client& from_;
   etcdclient::Client& to_;
   const MirrorFlags& flags_;
+  bool started_ = false;
   TxnRequest batch_;
   std::int64_t total_ = 0;  // how many keys were put or deleted
   io::Clock::Instant told_;

@@ -5,6 +5,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/output/print.h"
 #include "foundation/etcdclient/held_lease.h"
+#include "foundation/etcdclient/outage.h"
 #include "foundation/etcdclient/queue.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -32,6 +33,15 @@ etcdclient::Place::GoOn UntilInterrupted(const cli::Session& session) {
   };
 }
 
+// A lost lease is no longer renewed. Its key may outlive an outage, but will soon be deleted.
+etcdclient::Place::GoOn WhileLeaseIsHeld(const cli::Session& session, const HeldLease& lease) {
+  return [&session, &lease]() -> Status {
+    if (session.Interrupted()) return Interruption();
+    if (lease.lost()) return Error{Code::kFailedPrecondition, "session is expired"};
+    return {};
+  };
+}
+
 // Turn: our place at the front of the queue, and the lease that keeps it.
 struct Turn {
   std::unique_ptr<HeldLease> lease;
@@ -45,7 +55,9 @@ Result<Turn> AwaitTurn(cli::Session& session, etcdclient::Client& client, const 
   turn.lease = TRY(HeldLease::Grant(client, ttl));
   turn.place = std::make_unique<etcdclient::Place>(
       TRY(etcdclient::Place::Take(client, name, turn.lease->id(), value)));
-  turn.key = TRY(turn.place->AwaitFront(UntilInterrupted(session)));
+  const auto go_on = WhileLeaseIsHeld(session, *turn.lease);
+  turn.key = TRY(turn.place->AwaitFront(go_on));
+  TRY(go_on());
   return turn;
 }
 
@@ -63,7 +75,8 @@ cli::Exit RunLocked(cli::Session& session, Turn& turn, const std::vector<std::st
   const int code = session.doors().run(
       command, {{"ETCD_LOCK_KEY", turn.place->key()},
                 {"ETCD_LOCK_REV", std::to_string(turn.key.header().revision())}});
-  const Status left = turn.place->Leave();
+  const Status left = etcdclient::RepeatDuringOutage(WhileLeaseIsHeld(session, *turn.lease),
+                                                     [&] { return turn.place->Leave(); });
   if (code != 0) return cli::Exit::Fail(code, "exit status " + std::to_string(code));
   return left.ok() ? cli::Exit::Ok() : cli::Exit::Failed(left.error());
 }

@@ -11,6 +11,7 @@
 
 #include "foundation/base/etcd_errors.h"
 #include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/outage.h"
 #include "foundation/etcdclient/retry.h"
 #include "foundation/etcdclient/unfit.h"
 
@@ -166,7 +167,10 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
       if (deadline.Passed()) break;
       ++i;
     }
-    if (options.one_round) return last;
+    if (options.one_round) {
+      if (!method.repeatable) last.reason = kReasonNotSent;  // Decide gives up on one that was sent
+      return last;
+    }
     Pause(deadline.Left(pause));
     if (deadline.Passed()) break;
   }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "foundation/etcdclient/outage.h"
 #include "foundation/etcdclient/watch.h"
 #include "foundation/proto/queue.h"
 
@@ -13,10 +14,17 @@ constexpr std::chrono::milliseconds kAskAfter{200};  // the longest time between
 using OnEvent =
     std::function<Result<bool>(const etcdserverpb::WatchResponse&, const mvccpb::Event&)>;
 
+Result<etcdserverpb::RangeResponse> ReadRange(Client& client,
+                                              const etcdserverpb::RangeRequest& request,
+                                              const Place::GoOn& go_on) {
+  return RepeatDuringOutage(go_on, [&] { return client.Range(request); });
+}
+
 // Watches the range and passes its events to `take`, until `take` returns true.
 Status Follow(Client& client, const etcdserverpb::WatchCreateRequest& request,
               const Place::GoOn& go_on, const OnEvent& take) {
-  auto watch = TRY(Watch::Start(client, request));
+  const auto start = [&] { return Watch::Start(client, request); };
+  auto watch = TRY(RepeatDuringOutage(go_on, start));
   while (true) {
     TRY(go_on());
     const auto response = TRY(watch->Next(kAskAfter, [&go_on] { return !go_on().ok(); }));
@@ -61,23 +69,16 @@ Result<Place> Place::Take(Client& client, const std::string& name, LeaseId lease
   return place;
 }
 
-Result<std::optional<mvccpb::KeyValue>> Place::Before(Revision& now) {
-  auto answer = TRY(client_->Range(proto::MakePredecessorRange(name_, created_.value)));
-  now = Revision{answer.header().revision()};
-  if (answer.kvs().empty()) return std::optional<mvccpb::KeyValue>();
-  return std::optional(std::move(*answer.mutable_kvs(0)));
-}
-
 Result<etcdserverpb::RangeResponse> Place::AwaitFront(const GoOn& go_on) {
   while (true) {
-    Revision now{};
-    const auto before = TRY(Before(now));
-    if (!before.has_value()) break;
-    TRY(AwaitDeleted(*client_, before->key(), now, go_on));
+    const auto before =
+        TRY(ReadRange(*client_, proto::MakePredecessorRange(name_, created_.value), go_on));
+    if (before.kvs().empty()) break;
+    TRY(AwaitDeleted(*client_, before.kvs(0).key(), Revision{before.header().revision()}, go_on));
   }
   etcdserverpb::RangeRequest own;
   own.set_key(key_);
-  auto answer = TRY(client_->Range(own));
+  auto answer = TRY(ReadRange(*client_, own, go_on));
   if (answer.kvs().empty() || answer.kvs(0).create_revision() != created_.value) {
     return Error{Code::kFailedPrecondition, "session is expired"};
   }
@@ -92,8 +93,9 @@ Status Place::Leave() {
 Status ObserveFront(Client& client, const std::string& name,
                     const std::function<Status(const etcdserverpb::RangeResponse&)>& leads,
                     const Place::GoOn& go_on) {
-  while (true) {
-    auto front = TRY(client.Range(proto::MakeFrontRange(name)));
+  const etcdserverpb::RangeRequest range = proto::MakeFrontRange(name);
+  for (bool first = true;; first = false) {
+    auto front = TRY(first ? client.Range(range) : ReadRange(client, range, go_on));
     etcdserverpb::WatchCreateRequest request;
     request.set_start_revision(front.header().revision() + 1);
     if (front.kvs().empty()) {

@@ -17,7 +17,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "foundation/base/ids.h"
@@ -28,7 +27,8 @@ namespace quorate::etcdclient {
 
 class Place {
  public:
-  // Is called about five times a second while waiting. An Error ends the waiting and is returned.
+  // Is called about five times a second while waiting, and after each failed call during an outage.
+  // An Error ends the waiting and is returned.
   using GoOn = std::function<Status()>;
 
   // Takes a place at the end of the queue, or finds the place that this lease already has.
@@ -45,10 +45,6 @@ class Place {
 
  private:
   Place(Client& client, std::string name, LeaseId lease);
-
-  // The key directly before ours in the queue; nullopt: there is none. Sets `now` to the revision
-  // of the read.
-  Result<std::optional<mvccpb::KeyValue>> Before(Revision& now);
 
   Client* client_;
   std::string name_;

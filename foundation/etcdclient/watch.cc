@@ -5,6 +5,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/outage.h"
 #include "foundation/etcdclient/unfit.h"
 
 namespace quorate::etcdclient {
@@ -48,7 +49,14 @@ Result<std::optional<etcdserverpb::WatchResponse>> Watch::Next(
   while (true) {
     if (stream_ == nullptr) {
       if (interrupted && interrupted()) return std::optional<etcdserverpb::WatchResponse>();
-      TRY(Reopen());
+      if (const Status opened = Reopen(); !opened.ok()) {
+        if (cancelled_) return Error{Code::kCancelled, "context canceled"};
+        const bool temporary = IsOutage(opened.error()) || Broke(opened.error());
+        if (!temporary || options_.require_leader) return opened.error();
+        PauseBeforeRetry();
+        if (timeout.has_value()) return std::optional<etcdserverpb::WatchResponse>();
+        continue;
+      }
     }
     if (ready_.has_value()) {
       ended_ = ready_->canceled();

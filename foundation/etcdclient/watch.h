@@ -41,8 +41,9 @@ class Watch {
                                               const CallOptions& options = {});
 
   // Returns the next response: with events, a progress notice (without events), or the end
-  // (canceled). nullopt: none within the timeout. Errors: kCancelled after Cancel();
-  // kDeadlineExceeded when no endpoint could be reached within the call timeout.
+  // (canceled). nullopt: none within the timeout, or an attempt to reconnect has failed. Errors:
+  // kCancelled after Cancel(), or a refusal by the server. An outage of any length is no error,
+  // except with CallOptions::require_leader.
   // Reconnecting can exceed `timeout`, so it is skipped if `interrupted` returns true.
   Result<std::optional<etcdserverpb::WatchResponse>> Next(
       std::optional<std::chrono::milliseconds> timeout,

@@ -39,7 +39,8 @@ class WaitingCommandsTest : public testing::Test {
   std::string PathOf(const std::string& name) const { return scratch_.path() + "/" + name; }
   std::string Output(const std::string& name) const { return test::ContentOf(PathOf(name)); }
   bool AwaitOutput(const std::string& name, const std::string& part) const {
-    return test::WaitFor([&] { return Output(name).find(part) != std::string::npos; });
+    return test::WaitFor([&] { return Output(name).find(part) != std::string::npos; },
+                         std::chrono::seconds(60));
   }
   test::CommandResult Ctl(std::vector<std::string> words) const {
     words.insert(words.begin(), {ours_, "--endpoints=" + etcd_->endpoint()});
@@ -163,6 +164,91 @@ TEST_F(WaitingCommandsTest, AMirrorHoldsWhatThePrefixHoldsAndWhatChanges) {
   EXPECT_EQ(there(), expected);
   mirror->Signal(SIGINT);
   EXPECT_EQ(mirror->Wait(), 0) << Output("mirror");
+}
+
+// These commands used to exit when an outage lasted longer than the timeout of one call.
+class CommandOutageTest : public WaitingCommandsTest {
+ protected:
+  std::string GrantLease(const std::string& ttl) const {
+    return Ctl({"lease", "grant", ttl}).out.substr(std::string("lease ").size(), 16);
+  }
+  void AwaitCallTimeout() const { EXPECT_NE(Ctl({"get", "k", "--command-timeout=7s"}).exit, 0); }
+  void Restart() {
+    etcd_->Restart();
+    ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
+  }
+};
+
+TEST_F(CommandOutageTest, WatchesLeasesLocksAndElectionsContinue) {
+  ASSERT_EQ(Ctl({"put", "k", "before"}).exit, 0);
+  const auto watch = Begin("watch", ours_, {"watch", "k", "--rev=1"});
+  const auto lease = Begin("lease", ours_, {"lease", "keep-alive", GrantLease("600")});
+  const auto job = Begin("job", ours_,
+                         {"lock", "jobs", "--ttl=600", "--", "sh", "-c",
+                          R"(echo running; while [ -e "$0" ]; do sleep 0.1; done)", PathOf("job")});
+  const auto leader = Begin("leader", ours_, {"elect", "chief", "ann"});
+  const auto observer = Begin("observer", ours_, {"elect", "chief", "-l"});
+  ASSERT_TRUE(AwaitOutput("watch", "before") && AwaitOutput("lease", "keepalived"));
+  ASSERT_TRUE(AwaitOutput("job", "running") && AwaitOutput("observer", "ann"));
+  const auto waiter = Begin("waiter", ours_, {"lock", "jobs", "--ttl=600", "echo", "mine"});
+  const auto candidate = Begin("candidate", ours_, {"elect", "chief", "bob"});
+  ASSERT_TRUE(AwaitKeys("jobs/", 2) && AwaitKeys("chief/", 2));
+
+  etcd_->Kill();
+  unlink(PathOf("job").c_str());  // the job ends, and cannot release its lock yet
+  AwaitCallTimeout();
+  Restart();
+
+  ASSERT_EQ(job->Wait(), 0);
+  EXPECT_TRUE(AwaitOutput("waiter", "mine")) << Output("waiter");
+  ASSERT_EQ(Ctl({"put", "k", "after"}).exit, 0);
+  EXPECT_TRUE(AwaitOutput("watch", "before\nPUT\nk\nafter\n")) << Output("watch");
+  EXPECT_TRUE(AwaitOutput("lease", "TTL(600)\nlease ") && lease->Running()) << Output("lease");
+  leader->Signal(SIGINT);
+  EXPECT_TRUE(AwaitOutput("candidate", "bob")) << Output("candidate");
+  EXPECT_TRUE(AwaitOutput("observer", "bob")) << Output("observer");
+}
+
+TEST_F(CommandOutageTest, AMirrorWaitsForItsSourceAndForItsDestination) {
+  EtcdServer other(test::Program("quorate-server"));
+  ASSERT_TRUE(other.AwaitHealthy()) << other.Log();
+  const std::string there = "--endpoints=" + other.endpoint();
+  const ChildProcess watch({theirs_, there, "watch", "out", "--rev=1"}, PathOf("out"));
+  const ChildProcess inward({ours_, there, "make-mirror", "--prefix=in", etcd_->endpoint()},
+                            PathOf("inward"));
+  const auto outward = Begin("outward", ours_, {"make-mirror", "--prefix=out", other.endpoint()});
+  ASSERT_EQ(Ctl({"put", "out", "before"}).exit, 0);
+  ASSERT_TRUE(AwaitOutput("out", "before"));
+
+  etcd_->Kill();
+  ASSERT_EQ(RunCommand({ours_, there, "put", "in", "meanwhile"}).exit, 0);
+  AwaitCallTimeout();
+  Restart();
+
+  ASSERT_TRUE(AwaitKeys("in", 1)) << Output("inward");
+  ASSERT_EQ(Ctl({"put", "out", "after"}).exit, 0);
+  EXPECT_TRUE(AwaitOutput("out", "after")) << Output("outward");
+}
+
+TEST_F(CommandOutageTest, ASignalOrTheEndOfTheLeaseEndsTheWaiting) {
+  const auto holder = Begin("holder", ours_, {"lock", "jobs", "--ttl=600"});
+  const auto observer = Begin("observer", ours_, {"elect", "jobs", "-l"});
+  ASSERT_TRUE(AwaitOutput("observer", "jobs/"));
+  const auto waiter = Begin("waiter", ours_, {"lock", "jobs", "--ttl=8"});
+  ASSERT_TRUE(AwaitKeys("jobs/", 2));
+  const auto ours = Begin("ours", ours_, {"lease", "keep-alive", GrantLease("8")});
+  const auto theirs = Begin("theirs", theirs_, {"lease", "keep-alive", GrantLease("8")});
+  ASSERT_TRUE(AwaitOutput("ours", "keepalived") && AwaitOutput("theirs", "keepalived"));
+
+  etcd_->Kill();
+  EXPECT_EQ(ours->Wait(), theirs->Wait());
+  for (const char* name : {"ours", "theirs"}) {
+    EXPECT_THAT(Output(name), testing::HasSubstr("expired or revoked"));
+  }
+  observer->Signal(SIGINT);
+  EXPECT_EQ(observer->Wait(), 0) << Output("observer");
+  EXPECT_EQ(waiter->Wait(), 1);
+  EXPECT_THAT(Output("waiter"), testing::HasSubstr("session is expired"));
 }
 
 TEST_F(WaitingCommandsTest, TypedWatchesRunSideBySide) {

@@ -160,6 +160,19 @@ TEST(WatchTest, AProgressNoticeMovesTheResumePoint) {
   EXPECT_EQ(client.starts, (std::vector<std::int64_t>{0, 31}));
 }
 
+TEST(WatchTest, OutlivesAnOutageUntilItIsCancelled) {
+  ScriptedClient client;
+  EXPECT_FALSE(Watch::Start(client, {}).ok());
+  client.streams = {{Created(5)}};
+  const auto watch = Watch::Start(client, {}).value();
+  EXPECT_FALSE(watch->Next(milliseconds(10)).value().has_value());
+  client.streams = {{}, {Created(7), Event(6)}};  // the first breaks before its confirmation
+  EXPECT_TRUE(watch->Next(std::nullopt).value().has_value());
+  EXPECT_EQ(client.starts, (std::vector<std::int64_t>{0, 6, 6}));
+  watch->Cancel();
+  EXPECT_EQ(watch->Next(std::nullopt).error().code, Code::kCancelled);
+}
+
 TEST(WatchTest, ResumesPastUnfitMembers) {
   ScriptedClient client;
   client.streams = {{Created(5), Event(6)}, {Created(7), Event(7)}};
