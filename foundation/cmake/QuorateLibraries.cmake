@@ -17,7 +17,8 @@
 # defined. That turns on the fault injection points of foundation/base/site.h and the mutants of tests/mutants/README.md.
 # A program links either a library or its variant, never both. A variant is built only when a test links it.
 
-set(QUORATE_SIMULATED_LIBRARIES raft wire wal snapshot storage mvcc lease auth membership watch apply peer node guard statemachine)
+set(QUORATE_SIMULATED_LIBRARIES raft wire wal snapshot storage mvcc lease auth membership watch apply peer node reads guard
+  statemachine)
 
 # The other top-level directories whose libraries each one may use.
 set(QUORATE_BELOW_foundation)

@@ -12,6 +12,7 @@ namespace quorate::http {
 namespace {
 
 constexpr std::size_t kWebSocketKeySize = 24;
+constexpr std::size_t kFragmentBytes = std::size_t{256} << 10U;
 constexpr const char* kWebSocketGuid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 constexpr std::string_view kBearerProtocol = "Bearer";
 
@@ -83,7 +84,7 @@ class WebSocketExchange final : public HttpExchange,
   }
   void Finish() override {
     loop().Dispatch([self = shared_from_this()] {
-      if (!self->line_.empty()) self->SendLines("\n");
+      if (!self->line_.empty() || self->in_message_) self->SendLines("\n");
       self->Close(CloseCode::kNormal);
     });
   }
@@ -121,10 +122,17 @@ class WebSocketExchange final : public HttpExchange,
   void SendLines(std::string_view bytes) {
     for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos;) {
       line_ += bytes.substr(0, end);
-      inner_->Send(EncodeFrame(Opcode::kText, std::exchange(line_, {})));
+      SendFrame(/*is_final=*/true);
       bytes.remove_prefix(end + 1);
     }
     line_ += bytes;
+    if (line_.size() >= kFragmentBytes) SendFrame(/*is_final=*/false);
+  }
+
+  void SendFrame(bool is_final) {
+    const Opcode opcode =
+        std::exchange(in_message_, !is_final) ? Opcode::kContinuation : Opcode::kText;
+    inner_->Send(EncodeFrame(opcode, std::exchange(line_, {}), is_final));
   }
 
   void Close(CloseCode code) {
@@ -154,7 +162,8 @@ class WebSocketExchange final : public HttpExchange,
   WebSocketReader reader_;
   std::function<bool(std::string_view)> on_data_;
   std::function<void()> on_cancel_;
-  std::string line_;  // of the response, until its newline
+  std::string line_;         // of the response, until its newline
+  bool in_message_ = false;  // a fragment of that line has been sent
   bool paused_ = false;
   bool closed_ = false;
 };

@@ -73,8 +73,9 @@ Result<std::optional<WebSocketMessage>> WebSocketReader::Next() {
   }
 }
 
-std::string EncodeFrame(Opcode opcode, std::string_view payload) {
-  std::string frame(1, static_cast<char>(kFinalBit | static_cast<unsigned>(opcode)));
+std::string EncodeFrame(Opcode opcode, std::string_view payload, bool is_final) {
+  std::string frame(1,
+                    static_cast<char>((is_final ? kFinalBit : 0U) | static_cast<unsigned>(opcode)));
   const std::uint64_t size = payload.size();
   const unsigned length_bytes = size < kLengthIn2Bytes ? 0 : size <= UINT16_MAX ? 2 : 8;
   frame += static_cast<char>(length_bytes == 0   ? size

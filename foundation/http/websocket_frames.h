@@ -51,6 +51,6 @@ class WebSocketReader {
   std::optional<WebSocketMessage> partial_;
 };
 
-std::string EncodeFrame(Opcode opcode, std::string_view payload);
+std::string EncodeFrame(Opcode opcode, std::string_view payload, bool is_final = true);
 
 }  // namespace quorate::http

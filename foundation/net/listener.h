@@ -39,6 +39,9 @@ struct ListenOptions {
   // The count that the limit applies to, for listeners that share one. Null: this listener's own.
   std::shared_ptr<std::atomic<std::size_t>> open_connections;
   std::chrono::milliseconds handshake_timeout = std::chrono::seconds(10);
+  // How much the kernel queues for a connection beyond the bytes in flight (TCP_NOTSENT_LOWAT).
+  // 0: its default of several megabytes.
+  int kernel_unsent_bytes = 0;
   // Loops for the TLS handshakes, in turn. A connection moves to its own loop afterwards, so that a
   // flood of handshakes does not delay what that loop does. Empty: handshakes run there too.
   std::vector<EventLoop*> handshake_loops;

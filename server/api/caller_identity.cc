@@ -2,7 +2,6 @@
 
 #include "foundation/base/log.h"
 #include "server/apply/auth_requests.h"
-#include "server/rpc/host_list.h"
 
 namespace quorate::server::api {
 
@@ -47,9 +46,19 @@ Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
   return state.tokens->Reidentify(CredentialsOf(state, call), before);
 }
 
-budget::Flow FlowOf(std::string_view user, const rpc::Call& call) {
-  return std::hash<std::string_view>()(user.empty() ? rpc::WithoutPort(call.remote_address())
-                                                    : user);
+budget::Client ClientOf(std::string_view user, const rpc::Call& call) {
+  return budget::MakeClient(user, call.remote_address());
+}
+
+std::string FindUser(const Context& context, std::string_view token,
+                     const std::optional<tls::TlsPeer>& tls) {
+  if (!context.tokens->enabled()) return "";
+  auth::Credentials credentials;
+  if (!token.empty()) credentials.token = token;
+  if (context.limits.client_cert_auth && tls && tls->verified)
+    credentials.common_name = tls->common_name;
+  const auto caller = context.tokens->Identify(credentials);
+  return caller.ok() ? caller->user : "";
 }
 
 Status CheckAuthenticated(const Context& context, const rpc::Call& call) {

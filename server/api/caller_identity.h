@@ -36,7 +36,10 @@ Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
                                 const Result<auth::Caller>& before);
 
 // Whose share of the memory and of the loop a call takes: its user's, or without one its host's.
-budget::Flow FlowOf(std::string_view user, const rpc::Call& call);
+budget::Client ClientOf(std::string_view user, const rpc::Call& call);
+// For rpc::Router::IdentifyUsers.
+std::string FindUser(const Context& context, std::string_view token,
+                     const std::optional<tls::TlsPeer>& tls);
 
 // Whether the call names a user that exists.
 Status CheckAuthenticated(const Context& context, const rpc::Call& call);

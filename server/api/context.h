@@ -23,7 +23,6 @@
 #include "foundation/base/result.h"
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
-#include "server/api/blocked_reads.h"
 #include "server/api/published_fitness.h"
 #include "server/api/quota_enforcer.h"
 #include "server/api/usage.h"
@@ -36,6 +35,7 @@
 #include "server/membership/reconfig_check.h"
 #include "server/mvcc/store.h"
 #include "server/node/node.h"
+#include "server/reads/read_queue.h"
 #include "server/rpc/call.h"
 #include "server/rpc/router.h"
 #include "server/watch/hub.h"
@@ -145,8 +145,6 @@ struct Limits {
   std::vector<std::pair<std::string, bool>> features;  // etcd's feature gates, for the metrics
 };
 
-class ReadQueue;
-
 // Context: what a handler may use on any thread. It is always the base of a State.
 struct Context {
   Context(const Context&) = delete;
@@ -208,8 +206,7 @@ struct State : Context {
   lease::Lessor* lessor = nullptr;
   watch::Hub* hub = nullptr;
   const io::Clock* clock = nullptr;
-  mutable std::weak_ptr<ReadQueue> read_queue;  // while there are long reads
-  mutable BlockedReads blocked_reads;
+  reads::ReadQueue* read_queue = nullptr;
   mutable QuotaEnforcer quotas;
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }

@@ -8,6 +8,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "foundation/base/byte_source.h"
@@ -32,9 +33,17 @@ class RecentBatches {
   EventBatchPtr Find(const std::vector<watch::EventBytes>& events) const;
   void Add(const EventBatchPtr& batch) { batches_[next_++ % batches_.size()] = batch; }
 
+  // Returns how many streams in a row have been offered these events.
+  std::size_t CountOffer(const std::vector<watch::EventBytes>& events) {
+    if (std::exchange(last_offered_, events.front()) != events.front()) offers_ = 0;
+    return ++offers_;
+  }
+
  private:
   std::array<std::weak_ptr<const EventBatch>, 8> batches_;
   std::size_t next_ = 0;
+  watch::EventBytes last_offered_;
+  std::size_t offers_ = 0;
 };
 
 }  // namespace quorate::server::api

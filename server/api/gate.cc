@@ -54,16 +54,12 @@ void RunIfAllowed(const Context& context, CallPtr call, Needs needs,
   handler(context, std::move(call));
 }
 
-void ProposeInTurn(const Context& context, CallPtr call, budget::Flow flow, std::uint64_t id,
+void ProposeInTurn(const Context& context, CallPtr call, budget::Client client, std::uint64_t id,
                    std::string request, QuotaEnforcer::Permit permit) {
   const std::size_t cost = request.size() + kProposalOverheadBytes;
   budget::Pool& pool =
       *(cost <= kSmallWriteBytesMax ? context.memory.small_writes : context.memory.large_writes);
-  budget::ReservationPtr reserved = pool.TryReserve(flow, cost);
-  // Flow control cannot hold back requests that fit a stream's first window, or JSON.
-  if (reserved == nullptr && pool.waiting_bytes(flow) > context.memory.waiting_write_bytes_max) {
-    return call->Fail(errors::TooManyRequests());
-  }
+  const auto is_cancelled = [&waiting = *call] { return waiting.cancelled(); };
   auto propose = [&context, id, call = std::move(call), permit = std::move(permit),
                   request = std::move(request)](budget::ReservationPtr memory) mutable {
     if (call->cancelled()) return;
@@ -72,8 +68,8 @@ void ProposeInTurn(const Context& context, CallPtr call, budget::Flow flow, std:
         [call = std::move(call), permit = std::move(permit), memory = std::move(memory)](
             Result<std::string> answer) { call->Answer(std::move(answer)); });
   };
-  if (reserved != nullptr) return propose(std::move(reserved));
-  pool.Reserve(flow, cost, std::move(propose));
+  if (auto reserved = pool.TryReserve(client, cost)) return propose(std::move(reserved));
+  pool.Reserve(client, cost, std::move(propose), is_cancelled);
 }
 
 }  // namespace
@@ -142,15 +138,15 @@ void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
   if (request.size() > context.limits.request_bytes_max) {
     return call->Fail(errors::RequestTooLarge());
   }
-  const budget::Flow flow = FlowOf(caller.user, *call);
+  const budget::Client client = ClientOf(caller.user, *call);
   quota::Puts puts = context.has_prefix_quotas() ? quota::PutsOf(field, message) : quota::Puts();
   if (puts.empty())
-    return ProposeInTurn(context, std::move(call), flow, id, std::move(request), nullptr);
+    return ProposeInTurn(context, std::move(call), client, id, std::move(request), nullptr);
   QuotaEnforcer::Write write{call, std::move(puts), request.size() + kProposalOverheadBytes,
                              nullptr};
-  write.propose = [&context, call, flow, id,
+  write.propose = [&context, call, client, id,
                    request = std::move(request)](QuotaEnforcer::Permit permit) mutable {
-    ProposeInTurn(context, std::move(call), flow, id, std::move(request), std::move(permit));
+    ProposeInTurn(context, std::move(call), client, id, std::move(request), std::move(permit));
   };
   context.OnLoop([caller, write = std::move(write)](const State& state) mutable {
     state.quotas.Submit(state, caller, std::move(write));

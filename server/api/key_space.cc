@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "foundation/base/strings.h"
-#include "server/api/read_queue.h"
 #include "server/load/prefix_breakdown.h"
+#include "server/reads/read_queue.h"
 
 namespace quorate::server::api {
 namespace {
@@ -70,16 +70,17 @@ void CollectPrefix(const quoratepb::PrefixUsage& usage, const std::string& name,
 void ScanKeySpace(const State& state, const quoratepb::KeySpaceRequest& request,
                   std::function<bool()> cancelled,
                   std::function<void(quoratepb::KeySpaceResponse)> done) {
-  ReadQueue::Run(state, budget::kServerFlow,
-                 [scan = std::make_shared<KeySpaceScan>(request), cancelled = std::move(cancelled),
-                  done = std::move(done)](const State& now, mvcc::ReadBudget& budget) {
-                   if (cancelled()) return true;
-                   if (!scan->Step(*now.store, budget)) return false;
-                   quoratepb::KeySpaceResponse response = std::move(scan->breakdown).Finish();
-                   response.set_revision(now.store->revision().value);
-                   done(std::move(response));
-                   return true;
-                 });
+  state.read_queue->Run(
+      budget::kServerFlow,
+      [&state, scan = std::make_shared<KeySpaceScan>(request), cancelled = std::move(cancelled),
+       done = std::move(done)](mvcc::ReadBudget& budget) {
+        if (cancelled()) return true;
+        if (!scan->Step(*state.store, budget)) return false;
+        quoratepb::KeySpaceResponse response = std::move(scan->breakdown).Finish();
+        response.set_revision(state.store->revision().value);
+        done(std::move(response));
+        return true;
+      });
 }
 
 void PrefixMetrics::Collect(const State& state, Exposition& out) {

@@ -5,17 +5,16 @@
 #include <utility>
 
 #include "proto/rpc.pb.h"
-#include "server/api/budgeted_read.h"
+#include "server/api/call_recipient.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/range_stream.h"
-#include "server/api/read_queue.h"
-#include "server/api/sliced_answer.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
 #include "server/apply/request.h"
 #include "server/apply/revision_check.h"
 #include "server/apply/write_size.h"
+#include "server/reads/read_queue.h"
 
 namespace quorate::server::api {
 namespace {
@@ -36,14 +35,8 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
   const Status allowed = state.auth_store().CheckAccess(
       *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
   if (!allowed.ok()) return call->Fail(allowed.error());
-  if (auto answer = state.applier->reads().TryGet(request, state.node->term())) {
-    if (TryHoldSmallRead(state, *call, *caller, answer->size()))
-      return call->Reply(std::move(*answer));
-  }
-  auto task = state.applier->reads().StartRange(request, state.node->term());
-  if (!task.ok()) return call->Fail(task.error());
-  AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller),
-                 /*single_key=*/request.range_end().empty());
+  reads::ServeRange(ReadingMember(state), request,
+                    std::make_unique<UnaryRecipient>(state, std::move(call), std::move(*caller)));
 }
 
 Status CheckRights(const State& state, const Caller& caller,
@@ -61,8 +54,11 @@ void ReadTxn(const State& state, const CallPtr& call, etcdserverpb::TxnRequest r
   // A transaction without keys asks for no permission, but a signed token can still be too old.
   const Status unchanged = state.auth_store().CheckUnchanged(*caller);
   if (!unchanged.ok()) return call->Fail(unchanged.error());
-  AnswerInSlices(state, call,
-                 state.applier->reads().StartTxn(std::move(request), state.node->term()), *caller);
+  auto start = [&state, request = std::move(request)] {
+    return state.applier->reads().StartTxn(request, state.node->term());
+  };
+  reads::ServeResponse(ReadingMember(state), std::move(start),
+                       std::make_unique<UnaryRecipient>(state, call, *caller));
 }
 
 // A learner can answer a range from its own data only.
@@ -111,15 +107,14 @@ void ProposeIfSmallEnough(const State& state, CallPtr call, auth::Caller caller,
                           etcdserverpb::TxnRequest transaction) {
   auto check = std::make_shared<apply::WriteSizeCheck>(std::move(transaction), *state.store,
                                                        WriteLimitsOf(state));
-  const budget::Flow flow = FlowOf(caller.user, *call);
-  ReadQueue::Run(
-      state, flow,
-      [call = std::move(call), caller = std::move(caller), field, message = std::move(message),
-       check = std::move(check)](const State& now, mvcc::ReadBudget& budget) {
+  const budget::Flow flow = ClientOf(caller.user, *call).flow;
+  state.read_queue->Run(
+      flow, [&state, call = std::move(call), caller = std::move(caller), field,
+             message = std::move(message), check = std::move(check)](mvcc::ReadBudget& budget) {
         if (call->cancelled()) return true;
         const Result<bool> fits = check->Step(budget);
         if (!fits.ok()) call->Fail(fits.error());
-        if (fits.ok() && *fits) ProposeAs(caller, now, call, field, message);
+        if (fits.ok() && *fits) ProposeAs(caller, state, call, field, message);
         return !fits.ok() || *fits;
       });
 }
@@ -212,18 +207,18 @@ void ProposeIfRevisionsExist(const State& state, const CallPtr& call,
   }
   const auto check =
       std::make_shared<apply::RevisionCheck>(std::move(request), *state.store, *state.lessor);
-  ReadQueue::Run(state, FlowOf(caller->user, *call),
-                 [call, known, check](const State& now, mvcc::ReadBudget& budget) {
-                   if (call->cancelled()) return true;
-                   const Result<bool> exist = check->Step(budget);
-                   if (!exist.ok()) call->Fail(exist.error());
-                   if (exist.ok() && *exist) {
-                     now.OnLoop([call, known, check](const State& later) {
-                       ProposeAllowed(later, call, check->request(), known);
-                     });
-                   }
-                   return !exist.ok() || *exist;
-                 });
+  state.read_queue->Run(ClientOf(caller->user, *call).flow,
+                        [&state, call, known, check](mvcc::ReadBudget& budget) {
+                          if (call->cancelled()) return true;
+                          const Result<bool> exist = check->Step(budget);
+                          if (!exist.ok()) call->Fail(exist.error());
+                          if (exist.ok() && *exist) {
+                            state.OnLoop([call, known, check](const State& later) {
+                              ProposeAllowed(later, call, check->request(), known);
+                            });
+                          }
+                          return !exist.ok() || *exist;
+                        });
 }
 
 void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest request) {

@@ -12,8 +12,8 @@
 #include "server/api/gate.h"
 #include "server/api/keep_alive_stream.h"
 #include "server/api/kv_service.h"
-#include "server/api/read_queue.h"
 #include "server/apply/request.h"
+#include "server/reads/read_queue.h"
 
 namespace quorate::server::api {
 namespace {
@@ -84,13 +84,13 @@ class TimeToLiveAnswer {
 // The answer shows the lease as it is now, also if it changes before `done` is called.
 void TimeToLiveHere(const State& state, const LeaseTimeToLiveRequest& request,
                     TimeToLiveAnswer::Form form, std::function<void(std::string)> done) {
-  ReadQueue::Run(state, budget::kServerFlow,
-                 [answer = std::make_shared<TimeToLiveAnswer>(state, request, form),
-                  done = std::move(done)](const State& /*state*/, mvcc::ReadBudget& budget) {
-                   if (!answer->Step(budget)) return false;
-                   done(answer->Take());
-                   return true;
-                 });
+  state.read_queue->Run(budget::kServerFlow,
+                        [answer = std::make_shared<TimeToLiveAnswer>(state, request, form),
+                         done = std::move(done)](mvcc::ReadBudget& budget) {
+                          if (!answer->Step(budget)) return false;
+                          done(answer->Take());
+                          return true;
+                        });
 }
 
 // The encoded fields of the leader's answer, without its header; nullopt if it is malformed. The

@@ -9,10 +9,10 @@
 #include "server/api/caller_identity.h"
 #include "server/api/client_snapshot_stream.h"
 #include "server/api/gate.h"
-#include "server/api/read_queue.h"
 #include "server/apply/request.h"
 #include "server/membership/downgrade.h"
 #include "server/membership/version.h"
+#include "server/reads/read_queue.h"
 
 namespace quorate::server::api {
 namespace {
@@ -240,16 +240,15 @@ void ComputeHashKv(const State& state, Revision at, std::function<void(Result<Ha
   }
   Result<std::unique_ptr<mvcc::HashTask>> task = state.store->StartHash(at);
   if (!task.ok()) return done(task.error());
-  ReadQueue::Run(
-      state, budget::kServerFlow,
-      [hash = std::shared_ptr(std::move(*task)), done = std::move(done),
-       began = state.clock->Now()](const State& now, mvcc::ReadBudget& budget) {
-        const Result<bool> finished = hash->Step({kHashRowsPerJob, kHashBytesPerJob}, budget);
-        if (finished.ok() && !*finished) return false;
-        now.usage.kv_hashes.Observe(now.clock->Now() - began);
-        done(finished.ok() ? Result<HashKv>(hash->result()) : finished.error());
-        return true;
-      });
+  state.read_queue->Run(budget::kServerFlow, [&state, hash = std::shared_ptr(std::move(*task)),
+                                              done = std::move(done), began = state.clock->Now()](
+                                                 mvcc::ReadBudget& budget) {
+    const Result<bool> finished = hash->Step({kHashRowsPerJob, kHashBytesPerJob}, budget);
+    if (finished.ok() && !*finished) return false;
+    state.usage.kv_hashes.Observe(state.clock->Now() - began);
+    done(finished.ok() ? Result<HashKv>(hash->result()) : finished.error());
+    return true;
+  });
 }
 
 }  // namespace quorate::server::api

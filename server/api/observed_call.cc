@@ -72,21 +72,15 @@ class ObservedCall final : public rpc::UnaryCall {
   bool cancelled() const override { return call_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override { call_->OnCancel(std::move(cancelled)); }
   void Hold(const budget::ReservationPtr& memory) override { call_->Hold(memory); }
-  std::size_t memory_factor() const override { return call_->memory_factor(); }
   void NoteUser(std::string_view user) const override {
     if (user_.empty()) user_ = user;
   }
 
   std::string& request() override { return call_->request(); }
-  bool accepts_parts() const override { return call_->accepts_parts(); }
 
   void Reply(std::string message) override {
     End(message, message.size(), "");
     call_->Reply(std::move(message));
-  }
-  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
-    End("", message->size(), "");
-    call_->ReplyFrom(message);
   }
   void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
     replied_bytes_ += part->size();

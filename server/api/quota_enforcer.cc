@@ -79,7 +79,9 @@ void QuotaEnforcer::Advance(const State& state, std::shared_ptr<Pending> pending
     const Write& write = pending->write;
     const budget::Flow flow =
         std::hash<std::string_view>()(FirstSegmentOf(write.puts.begin()->first));
-    pending->memory = state.memory.delayed_writes->TryReserve(flow, write.request_bytes);
+    // A prefix gets its half of the pool even if it has only one connection.
+    const budget::Client client{flow, std::hash<const void*>()(write.call.get())};
+    pending->memory = state.memory.delayed_writes->TryReserve(client, write.request_bytes);
     if (pending->memory == nullptr) return write.call->Fail(errors::TooManyRequests());
   }
   if (next == Next::kWait) {

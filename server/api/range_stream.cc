@@ -1,12 +1,13 @@
 #include "server/api/range_stream.h"
 
+#include <functional>
 #include <string>
 #include <utility>
 
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
-#include "server/api/budgeted_read.h"
+#include "server/api/call_recipient.h"
 #include "server/api/caller_identity.h"
 #include "server/api/observed_call.h"
 #include "server/apply/check.h"
@@ -34,7 +35,77 @@ Status CheckRangeStream(const etcdserverpb::RangeRequest& request) {
   return {};
 }
 
-// PageReader: reads one client's range. The request is updated to describe the remaining range.
+// Cursor: how far a stream has come.
+struct Cursor {
+  etcdserverpb::RangeRequest rest;  // the remaining range
+  Revision revision;                // of the store when the first page was read
+  std::int64_t count = 0;
+  bool ended = false;
+};
+
+// Page: describes the next message, and advances its own copy of the cursor.
+class Page {
+ public:
+  Page(const State& state, std::shared_ptr<Cursor> cursor)
+      : state_(state), cursor_(std::move(cursor)), view_(state.store->view()) {}
+
+  Result<bool> Describe(apply::ResponseTask& response, mvcc::ReadBudget& budget) {
+    if (rows_ == nullptr) TRY(Start());
+    if (!is_sorted() && !TRY(Measure(budget))) return false;
+    cursor_->ended = is_sorted() || !rows_->answer().more || beyond_limit_ != nullptr;
+    if (!is_sorted()) AdvanceCursor();
+    response.Open(1);
+    if (cursor_->ended) fields::AppendText(response.fields(), 1, state_.Header(cursor_->revision));
+    response.Add(std::move(rows_));  // a sorted range adds `more` and the count itself
+    fields::AppendFlag(response.fields(), 3, beyond_limit_ != nullptr);
+    if (cursor_->ended) fields::AppendUnlessZero(response.fields(), 4, cursor_->count);
+    response.Close();
+    return true;
+  }
+
+ private:
+  // A target without an order means ascending. Such a range cannot be continued at a key.
+  bool is_sorted() const { return cursor_->rest.sort_target() != etcdserverpb::RangeRequest::KEY; }
+
+  Status Start() {
+    if (cursor_->revision == Revision{}) cursor_->revision = view_.revision();
+    if (cursor_->rest.revision() <= 0) cursor_->rest.set_revision(view_.revision().value);
+    mvcc::RangeQuery query = mvcc::RangeQuery::FromProto(cursor_->rest);
+    query.bytes_max = mvcc::kAnswerBytesMax;
+    if (!is_sorted()) query.page_bytes = kPageBytes;
+    rows_ = TRY(state_.store->StartRange(query));
+    rows_->MeasureExactly();
+    return {};
+  }
+
+  Result<bool> Measure(mvcc::ReadBudget& budget) {
+    if (!TRY(rows_->Measure(budget))) return false;
+    const mvcc::RangeAnswer& page = rows_->answer();
+    if (!page.more || page.rows != cursor_->rest.limit()) return true;
+    if (beyond_limit_ == nullptr) {
+      mvcc::RangeQuery query = mvcc::RangeQuery::FromProto(cursor_->rest);
+      query.key = page.next;
+      query.count_only = true;
+      beyond_limit_ = TRY(state_.store->StartRange(query, view_));
+    }
+    return beyond_limit_->Measure(budget);
+  }
+
+  void AdvanceCursor() {
+    const mvcc::RangeAnswer& page = rows_->answer();
+    cursor_->count += page.count + (beyond_limit_ == nullptr ? 0 : beyond_limit_->answer().count);
+    cursor_->rest.set_key(page.next);
+    if (cursor_->rest.limit() > 0) cursor_->rest.set_limit(cursor_->rest.limit() - page.rows);
+  }
+
+  const State& state_;
+  const std::shared_ptr<Cursor> cursor_;
+  const mvcc::ReadView view_;
+  std::unique_ptr<mvcc::RangeTask> rows_;
+  std::unique_ptr<mvcc::RangeTask> beyond_limit_;  // counts the keys that the limit leaves out
+};
+
+// PageReader: reads one client's range.
 class PageReader : public std::enable_shared_from_this<PageReader> {
  public:
   explicit PageReader(StreamPtr stream) : stream_(std::move(stream)) {}
@@ -53,8 +124,8 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
         *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
     if (!allowed.ok()) return stream_->Finish(allowed);
     caller_ = std::move(*caller);
-    request_ = std::move(request);
-    request_.clear_sort_order();
+    cursor_.rest = std::move(request);
+    cursor_.rest.clear_sort_order();
     Continue(state);
   }
 
@@ -63,122 +134,67 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   }
 
  private:
-  class Page final : public BudgetedRead {
+  class PageRecipient final : public CallRecipient<rpc::Stream> {
    public:
-    Page(const State& now, std::shared_ptr<PageReader> reader,
-         std::unique_ptr<mvcc::RangeTask> task)
-        : BudgetedRead(now, *reader->stream_, reader->caller_),
-          reader_(std::move(reader)),
-          task_(std::move(task)) {}
+    PageRecipient(const State& state, const std::shared_ptr<PageReader>& reader)
+        : CallRecipient(state, reader->stream_, reader->caller_), reader_(reader) {}
+
+    void Send(std::string response) override {
+      const std::size_t bytes = response.size();
+      call_->Send(std::move(response));
+      reader_->PageSent(state_, bytes);
+    }
+    void SendPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+      page_bytes_ += part->size();
+      call_->SendPart(total, part);
+      if (page_bytes_ == total) reader_->PageSent(state_, total);
+    }
+    void Fail(Error error) override { call_->Finish(std::move(error)); }
 
    private:
-    Result<std::optional<std::size_t>> MeasureSort(mvcc::ReadBudget& slice) override {
-      if (!TRY(task_->MeasureSort(slice))) return std::optional<std::size_t>();
-      return std::optional(task_->sort_bytes());
-    }
-
-    Result<std::optional<Need>> Measure(mvcc::ReadBudget& slice) override {
-      if (!TRY(task_->Measure(slice))) return std::optional<Need>();
-      if (task_->bytes() > mvcc::kAnswerBytesMax) {
-        return mvcc::AnswerTooLarge(task_->bytes(), mvcc::kAnswerBytesMax);
-      }
-      return std::optional(Need{.bytes = task_->bytes()});
-    }
-    Result<Progress> Write(mvcc::ReadBudget& slice) override {
-      if (!TRY(task_->Write(slice, body_))) return Progress::kMore;
-      if (auto memory = TakeMemory()) reader_->memory_ = std::move(memory);
-      reader_->Take(state(), task_->Take(), std::move(body_));
-      return Progress::kDone;
-    }
-    void Fail(Error error) override { reader_->stream_->Finish(std::move(error)); }
-
     const std::shared_ptr<PageReader> reader_;
-    const std::unique_ptr<mvcc::RangeTask> task_;
-    mvcc::Rope body_;
+    std::size_t page_bytes_ = 0;
   };
-
-  // A target without an order means ascending. Such a range cannot be continued at a key.
-  bool is_sorted() const { return request_.sort_target() != etcdserverpb::RangeRequest::KEY; }
 
   // Begins the next page, unless the client has much to read already.
   void Continue(const State& state) {
     waits_ = stream_->buffered_bytes() > kUnreadPagesBytesMax;
     if (waits_ || stream_->cancelled()) return;
-    mvcc::RangeQuery query = mvcc::RangeQuery::FromProto(request_);
-    if (is_sorted()) {
-      query.bytes_max = mvcc::kAnswerBytesMax;
-    } else {
-      query.page_bytes = kPageBytes;
-    }
-    auto page = state.store->StartRange(query);
-    if (!page.ok()) return stream_->Finish(page.error());
-    std::make_shared<Page>(state, shared_from_this(), std::move(*page))->Run();
+    const auto start = [this, &state] {  // the recipient keeps this reader alive
+      next_ = std::make_shared<Cursor>(cursor_);
+      auto response = std::make_unique<apply::ResponseTask>();
+      response->DescribeInSteps(
+          std::bind_front(&Page::Describe, std::make_shared<Page>(state, next_)));
+      return response;
+    };
+    reads::ServeResponse(ReadingMember(state), start,
+                         std::make_unique<PageRecipient>(state, shared_from_this()));
   }
 
-  void Take(const State& state, mvcc::RangeAnswer page, mvcc::Rope body) {
-    // The caller's permissions can have changed since the stream began.
-    const Status unchanged = state.auth_store().CheckUnchanged(caller_);
-    if (!unchanged.ok()) return stream_->Finish(unchanged);
-    if (revision_ == Revision{}) revision_ = page.revision;
-    if (request_.revision() <= 0) request_.set_revision(revision_.value);
-    if (is_sorted()) {
-      rows_ = std::move(body);  // with `more` and the count
-      return End(state);
-    }
-    count_ += page.count;
-    if (request_.count_only()) return End(state);
-    rows_ = std::move(body);
-    if (!page.more) return End(state);
-    request_.set_key(std::move(page.next));
-    if (request_.limit() > 0 && request_.limit() == page.rows) {
-      more_ = true;
-      request_.set_count_only(true);  // of the keys beyond the limit
-    } else {
-      if (request_.limit() > 0) request_.set_limit(request_.limit() - page.rows);
-      Send(state, std::exchange(rows_, {}));
-    }
-    state.OnLoop([self = shared_from_this()](const State& later) { self->Continue(later); });
-  }
-
-  void End(const State& state) {
-    std::string header;
-    fields::AppendText(header, 1, state.Header(revision_));
-    rows_.Prepend(std::move(header));
-    fields::AppendFlag(rows_.tail(), 3, more_);
-    fields::AppendUnlessZero(rows_.tail(), 4, count_);
-    Send(state, std::exchange(rows_, {}));
-    NoteDuration(state, {*stream_, ReportedUser(caller_.user, *stream_), asked_, sent_bytes_, "",
-                         true, began_, net::EventLoop::Now()});
+  void PageSent(const State& state, std::size_t bytes) {
+    const std::string_view user = ReportedUser(caller_.user, *stream_);
+    const load::KeyAccess access{cursor_.rest.key(),
+                                 cursor_.rest.range_end(),
+                                 {.reads = sent_bytes_ == 0 ? 1U : 0U, .read_bytes = bytes}};
+    state.usage.load.Record(net::EventLoop::Now(), {user, stream_->remote_address()},
+                            access.activity, {&access, 1});
+    sent_bytes_ += bytes;
+    cursor_ = *next_;
+    if (!cursor_.ended)
+      return state.OnLoop(
+          [self = shared_from_this()](const State& later) { self->Continue(later); });
+    NoteDuration(state,
+                 {*stream_, user, asked_, sent_bytes_, "", true, began_, net::EventLoop::Now()});
     stream_->Finish({});
   }
 
-  void Send(const State& state, mvcc::Rope response) {
-    const load::KeyAccess access{
-        request_.key(),
-        request_.range_end(),
-        {.reads = sent_bytes_ == 0 ? 1U : 0U, .read_bytes = response.size()}};
-    state.usage.load.Record(net::EventLoop::Now(),
-                            {ReportedUser(caller_.user, *stream_), stream_->remote_address()},
-                            access.activity, {&access, 1});
-    sent_bytes_ += response.size();
-    std::string length;
-    fields::AppendLength(length, 1, response.size());
-    response.Prepend(std::move(length));
-    stream_->SendFrom(std::make_shared<mvcc::Rope>(std::move(response)));
-    if (memory_ != nullptr) stream_->Hold(std::exchange(memory_, nullptr));
-  }
-
   const StreamPtr stream_;
-  etcdserverpb::RangeRequest request_;
-  std::string asked_;  // the request as it arrived
+  Cursor cursor_;
+  std::shared_ptr<Cursor> next_;  // after the page that is being read
+  std::string asked_;             // the request as it arrived
   std::chrono::steady_clock::time_point began_;
   std::size_t sent_bytes_ = 0;
   auth::Caller caller_;
-  Revision revision_;              // of the store when the first page was read
-  mvcc::Rope rows_;                // read, but not sent yet
-  budget::ReservationPtr memory_;  // for rows_
-  std::int64_t count_ = 0;
-  bool more_ = false;
   bool waits_ = false;  // until the client has read more
 };
 

@@ -22,7 +22,7 @@ WatchOutput::WatchOutput(const Context& context, rpc::Stream& stream, RecentBatc
       batches_(batches),
       awaits_drain_(awaits_drain),
       resume_(std::move(resume)),
-      flow_(FlowOf("", stream)) {}
+      client_(ClientOf("", stream)) {}
 
 bool WatchOutput::HasRoom() {
   if (stream_.buffered_bytes() < kEventsQueuedBytesMax) return true;
@@ -48,7 +48,10 @@ bool WatchOutput::AdmitSmall(std::size_t bytes) {
 EventBatchPtr WatchOutput::AdmitLarge(const std::vector<watch::EventBytes>& events,
                                       std::size_t bytes) {
   if (!HasRoom()) return nullptr;
-  if (EventBatchPtr shared = stream_.memory_factor() == 1 ? batches_.Find(events) : nullptr) {
+  // A slow stream must not keep much of the memory that a fast one has reserved.
+  const bool shares =
+      stream_.memory_factor() == 1 && stream_.buffered_bytes() < context_.memory.watch_round_bytes;
+  if (EventBatchPtr shared = shares ? batches_.Find(events) : nullptr) {
     granted_ = nullptr;
     return shared;
   }
@@ -63,14 +66,14 @@ budget::ReservationPtr WatchOutput::ReserveLarge(std::size_t bytes) {
   if (granted_ != nullptr) return std::move(granted_);
   const std::size_t factor = stream_.memory_factor();
   if (stream_.buffered_bytes() >= kSmallBytes) return ReserveBacklog(bytes * factor);
-  budget::ReservationPtr memory = context_.memory.watch_events->TryReserve(flow_, bytes * factor);
+  budget::ReservationPtr memory = context_.memory.watch_events->TryReserve(client_, bytes * factor);
   // By the time of the grant, the watcher may be a whole round behind.
   if (memory == nullptr) AwaitMemory(std::max(bytes, context_.memory.watch_round_bytes) * factor);
   return memory;
 }
 
 budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes) {
-  budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(flow_, bytes);
+  budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(client_, bytes);
   if (memory == nullptr) AwaitDrain(kSmallBytes);
   return memory;
 }
@@ -93,12 +96,13 @@ void WatchOutput::Drained() {
 void WatchOutput::AwaitMemory(std::size_t bytes) {
   if (std::exchange(awaits_memory_, true)) return;
   context_.memory.watch_events->Reserve(
-      flow_, bytes, [&context = context_, weak = weak_from_this()](budget::ReservationPtr memory) {
-        if (weak.expired()) return;
+      client_, bytes,
+      [&context = context_, weak = weak_from_this()](budget::ReservationPtr memory) {
         context.node->Post([weak, memory = std::move(memory)] {
           if (const auto self = weak.lock()) self->Granted(memory);
         });
-      });
+      },
+      [weak = weak_from_this()] { return weak.expired(); });
 }
 
 void WatchOutput::Granted(const budget::ReservationPtr& memory) {

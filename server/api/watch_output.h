@@ -30,12 +30,12 @@ class WatchOutput : public std::enable_shared_from_this<WatchOutput> {
   WatchOutput(const Context& context, rpc::Stream& stream, RecentBatches& batches,
               std::atomic<bool>& awaits_drain, std::function<void()> resume);
 
-  void SetFlow(budget::Flow flow) { flow_ = flow; }
+  void SetClient(budget::Client client) { client_ = client; }
 
   // If one of these three refuses, `resume` follows.
   bool HasRoom();
   bool AdmitSmall(std::size_t bytes);
-  // The caller sends the batch, and then lets the stream hold its memory.
+  // The caller lets the stream hold the memory of the batch, and sends it.
   EventBatchPtr AdmitLarge(const std::vector<watch::EventBytes>& events, std::size_t bytes);
 
   void Drained();
@@ -52,7 +52,7 @@ class WatchOutput : public std::enable_shared_from_this<WatchOutput> {
   RecentBatches& batches_;
   std::atomic<bool>& awaits_drain_;
   const std::function<void()> resume_;
-  budget::Flow flow_;
+  budget::Client client_;
   std::size_t unreserved_bytes_ = 0;  // at the end of the queue
   std::size_t resume_below_bytes_ = 0;
   bool awaits_memory_ = false;

@@ -25,6 +25,9 @@ constexpr std::size_t kFragmentOverhead = 512 * 1024;
 constexpr std::uint64_t kJitterParts = 10;
 // Events are added to the load of their client in portions of this size.
 constexpr std::size_t kReportedBytes = std::size_t{16} << 10U;
+// Copying a small response is cheaper than sharing it, unless very many streams get it.
+constexpr std::size_t kAlwaysCopiedBytes = 1024;
+constexpr std::size_t kCopiesMax = 16;
 constexpr std::int64_t kNoWatch = -1;  // the id of a watch that was refused
 constexpr std::string_view kFirstKey("\0", 1);
 
@@ -91,7 +94,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     throttle_.Remove(*stream_, bytes);
     if (request.has_create_request()) {
       if (caller.ok()) user_ = caller->user;
-      output_->SetFlow(FlowOf(user_, *stream_));
+      output_->SetClient(ClientOf(user_, *stream_));
       Create(state, request.create_request(), caller);
     } else if (request.has_cancel_request()) {
       state.hub->Cancel(id_, request.cancel_request().watch_id());
@@ -132,9 +135,15 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     if (bytes >= WatchOutput::kSmallBytes) return OfferLarge(response, bytes);
     std::string out = EncodeHead(response, /*more=*/false);
     if (bytes > 0 && !output_->AdmitSmall(out.size() + bytes)) return false;
+    Count(response.events.size(), out.size() + bytes);
+    if (bytes > kAlwaysCopiedBytes && batches_->CountOffer(response.events) > kCopiesMax) {
+      const auto batch = std::make_shared<const EventBatch>(EventBatch{response.events, nullptr});
+      const auto message = MakeEventMessage(std::move(out), batch, batch->events);
+      stream_->SendPart(message->size(), message);
+      return true;
+    }
     out.reserve(out.size() + bytes);
     for (const auto& event : response.events) out += *event;
-    Count(response.events.size(), out.size());
     stream_->Send(std::move(out));
     return true;
   }
@@ -172,10 +181,10 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
       const auto message =
           MakeEventMessage(EncodeHead(response, count < rest.size()), batch, rest.first(count));
       Count(count, message->size());
-      stream_->SendFrom(message);
+      stream_->Hold(batch->memory);
+      stream_->SendPart(message->size(), message);
       rest = rest.subspan(count);
     }
-    stream_->Hold(batch->memory);
     return true;
   }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "server/api/auth_service.h"
+#include "server/api/caller_identity.h"
 #include "server/api/cluster_service.h"
 #include "server/api/diagnostics_service.h"
 #include "server/api/election_service.h"
@@ -41,6 +42,10 @@ ClientApi::ClientApi(const Parts& parts)
                                             .request_timeout = parts.request_timeout,
                                             .passwords = &passwords_,
                                             .state = &context_}),
+      read_queue_({.reader_pool = parts.machine->store().reader_pool(),
+                   .clock = parts.clock,
+                   .post = std::bind_front(&node::Driver::Post, parts.driver),
+                   .after = std::bind_front(&ServerEnvironment::After, &environment_)}),
       leader_watch_(context_) {
   context_.identity = parts.identity;
   context_.limits = parts.limits;
@@ -55,6 +60,7 @@ ClientApi::ClientApi(const Parts& parts)
   context_.router = &parts.ports->client_router();
   context_.tokens = parts.tokens;
   context_.clock = parts.clock;
+  context_.read_queue = &read_queue_;
   context_.random = parts.random;
   fitness_monitor_.emplace(
       duties::FitnessMonitor::Parts{.context = &context_,
@@ -75,7 +81,7 @@ void ClientApi::EndWaitingCalls() {
     // Requests that are still to be received get their error when they have arrived.
     if (pool != context_.memory.requests.get()) pool->DropWaiters();
   }
-  context_.blocked_reads.Clear();
+  read_queue_.Stop();
   context_.quotas.DropWaiting();
   if (endless_json_ != nullptr) endless_json_->AbortAll();
 }
@@ -88,6 +94,7 @@ void ClientApi::Stop() {
 void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
                          const listeners::MemberTls& tls) {
   rpc::Router& router = ports.client_router();
+  router.IdentifyUsers(std::bind_front(&api::FindUser, std::cref(context_)));
   api::RegisterKv(router, context_);
   api::RegisterLease(router, context_, leader_watch_);
   api::RegisterCluster(router, context_);
@@ -112,7 +119,7 @@ void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
 }
 
 void ClientApi::RegisterGateway(listeners::Ports& ports, gateway::Options options) {
-  options.request_pool = context_.memory.requests;
+  options.memory = context_.memory;
   endless_json_ = options.endless;
   options.certificates_name_users = [this] {
     return context_.limits.client_cert_auth && context_.tokens->enabled();

@@ -28,6 +28,7 @@
 #include "server/peer/transport.h"
 #include "server/peerclient/peer_client.h"
 #include "server/process/fair_thread_pool.h"
+#include "server/reads/read_queue.h"
 #include "server/statemachine/machine.h"
 
 namespace quorate::server::app {
@@ -79,6 +80,7 @@ class ClientApi {
   ClientSnapshots client_snapshots_;
   ServerEnvironment environment_;
   api::State context_;
+  reads::ReadQueue read_queue_;
   api::LeaderWatch leader_watch_;
   std::shared_ptr<gateway::EndlessRequests> endless_json_;  // null without the JSON API
   std::optional<duties::FitnessMonitor> fitness_monitor_;   // made when context_ is complete

@@ -100,7 +100,7 @@ statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
   machine.record_cache_bytes = budget.record_cache_bytes;
   machine.watch_round.read_bytes = budget.clients.watch_round_bytes;
   // A round may read such a revision again while its last copy is still being sent.
-  machine.watch_round.previous_bytes_max = budget.clients.response_bytes_max / 4;
+  machine.watch_round.previous_bytes_max = budget.clients.oversized_bytes_max / 4;
   machine.lease_ttl_min = LeaseTtlMin(options);
   machine.lease_extension = options.election_timeout;
   machine.leases_run_out = !options.read_only;
@@ -183,10 +183,10 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
   ports.clients.on_rejected = duties::LogRejections("client");
   // Clients leave an eighth to the peers, and to the probes at the metrics port.
   ports.clients.connections_max -= listen.connections_max / 8;
+  // Behind megabytes in the kernel, a slow reader would look like one that has stopped.
+  ports.clients.kernel_unsent_bytes = 256 << 10;
   ports.rpc = RpcOptions(options);
-  ports.rpc.request_pool = budget.clients.requests;
-  ports.rpc.answers_bytes_max = budget.clients.unreserved_response_bytes_max;
-  ports.rpc.open_call_bytes_max = budget.clients.open_call_bytes_max;
+  ports.rpc.memory = budget.clients;
   ports.cors = options.cors;
   ports.hosts = options.host_whitelist;
   return ports;

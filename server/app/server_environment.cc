@@ -4,11 +4,11 @@
 #include <optional>
 #include <utility>
 
-#include "server/api/read_queue.h"
 #include "server/budget/pool.h"
 #include "server/mvcc/read_budget.h"
 #include "server/process/process_facts.h"
 #include "server/process/run_after.h"
+#include "server/reads/read_queue.h"
 #include "server/snapshot/content_hash.h"
 
 namespace quorate::server::app {
@@ -144,14 +144,14 @@ void ServerEnvironment::StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiv
 }
 
 void ServerEnvironment::HashContent(std::function<void(Result<std::uint32_t>)> done) {
-  api::ReadQueue::Run(*parts_.state, budget::kServerFlow,
-                      [hash = PooledHash(parts_.machine->NewView()), done = std::move(done)](
-                          const api::State& /*state*/, mvcc::ReadBudget& budget) mutable {
-                        const Result<bool> finished = hash.Step(budget);
-                        if (finished.ok() && !*finished) return false;
-                        done(finished.ok() ? Result<std::uint32_t>(hash.hash()) : finished.error());
-                        return true;
-                      });
+  parts_.state->read_queue->Run(
+      budget::kServerFlow, [hash = PooledHash(parts_.machine->NewView()),
+                            done = std::move(done)](mvcc::ReadBudget& budget) mutable {
+        const Result<bool> finished = hash.Step(budget);
+        if (finished.ok() && !*finished) return false;
+        done(finished.ok() ? Result<std::uint32_t>(hash.hash()) : finished.error());
+        return true;
+      });
 }
 
 void ServerEnvironment::After(std::chrono::nanoseconds delay, std::function<void()> task) {

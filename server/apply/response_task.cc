@@ -9,7 +9,6 @@
 namespace quorate::server::apply {
 namespace {
 
-constexpr std::size_t kInPartsBytesMin = std::size_t{4} << 20U;
 constexpr std::size_t kPartBytes = std::size_t{256} << 10U;
 
 }  // namespace
@@ -39,8 +38,32 @@ void ResponseTask::SetHeader(std::string_view header) {
 }
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
-  if (!TRY(Measure(budget))) return false;
-  if (!allows_pieces_) out_.Reserve(size_ + spare_bytes_);
+  CHECK(!describe_);
+  if (phase_ != Phase::kWrite) {
+    if (!TRY(Measure(budget))) return false;
+    out_.Reserve(size_ + spare_bytes_);
+  }
+  return WriteItems(budget);
+}
+
+Result<ResponseTask::Next> ResponseTask::Advance(mvcc::ReadBudget& budget) {
+  if (phase_ == Phase::kPrepare) return TRY(Prepare(budget)) ? Next::kReserveSort : Next::kContinue;
+  if (phase_ == Phase::kMeasure)
+    return TRY(Measure(budget)) ? Next::kReserveWindow : Next::kContinue;
+  if (TRY(WriteItems(budget))) return Next::kSendLast;
+  // Only the last part may reach the announced size, because the client then takes the response as
+  // complete.
+  const bool has_part =
+      out_.size() >= std::min(kPartBytes, ahead_bytes_ / 2) && written_bytes() < size_;
+  return in_parts_ && has_part ? Next::kSendPart : Next::kContinue;
+}
+
+void ResponseTask::WriteInParts(std::size_t ahead_bytes) {
+  in_parts_ = true;
+  ahead_bytes_ = ahead_bytes;
+}
+
+Result<bool> ResponseTask::WriteItems(mvcc::ReadBudget& budget) {
   for (; next_ < items_.size(); ++next_) {
     if (!TRY(Write(items_[next_], budget))) return false;
   }
@@ -50,19 +73,33 @@ Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
     return Error{Code::kUnavailable,
                  "etcdserver: the response is larger than announced; try again"};
   }
+  size_ = bytes;
   if (bytes <= mvcc::kAnswerBytesMax) return true;
   return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
 }
 
 std::string ResponseTask::Take() {
-  CHECK(!part_taken());
+  CHECK(taken_bytes_ == 0);
   return std::move(out_).Flatten();
 }
 
-// Only the last part may reach the announced size, because the client then takes the response as
-// complete.
-bool ResponseTask::part_ready() const {
-  return in_parts_ && out_.size() >= kPartBytes && written_bytes() < size_;
+bool ResponseTask::holds_up_compaction() const {
+  return std::ranges::any_of(items_, [](const Item& item) {
+    return item.range != nullptr && item.range->holds_up_compaction();
+  });
+}
+
+std::size_t ResponseTask::detach_bytes() const {
+  std::size_t bytes = 0;
+  for (const Item& item : items_) bytes += item.range == nullptr ? 0 : item.range->detach_bytes();
+  return bytes;
+}
+
+Result<bool> ResponseTask::Detach(mvcc::ReadBudget& budget) {
+  for (const Item& item : items_) {
+    if (item.range != nullptr && !TRY(item.range->Detach(budget))) return false;
+  }
+  return true;
 }
 
 std::unique_ptr<ByteSource> ResponseTask::TakePart() {
@@ -70,31 +107,35 @@ std::unique_ptr<ByteSource> ResponseTask::TakePart() {
   return std::make_unique<mvcc::Rope>(std::exchange(out_, {}));
 }
 
-Result<bool> ResponseTask::MeasureSort(mvcc::ReadBudget& budget) {
+Result<bool> ResponseTask::Prepare(mvcc::ReadBudget& budget) {
+  if (describe_ && !TRY(describe_(*this, budget))) return false;
+  describe_ = nullptr;
   for (; next_ < items_.size(); ++next_) {
     const Item& item = items_[next_];
     if (item.kind != Kind::kRange) continue;
     if (!TRY(item.range->MeasureSort(budget))) return false;
     sort_bytes_ += item.range->sort_bytes();
+    item.range->MeasureExactly();  // gRPC sends the length before the first part
   }
+  phase_ = Phase::kMeasure;
   next_ = 0;
   return true;
 }
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
-  if (measured_) return true;
   for (; next_ < items_.size(); ++next_) {
     Item& item = items_[next_];
     if (item.kind != Kind::kRange) continue;
     if (!TRY(item.range->Measure(budget))) return false;
     item.bytes = item.range->bytes();
     range_bytes_ += item.bytes;
+    row_bytes_max_ = std::max(row_bytes_max_, item.range->row_bytes_max());
     spare_bytes_ += item.range->bytes_to_reserve() - item.bytes;
     // A sorted range holds its rows. Once the response is too large, only their size matters.
     if (range_bytes_ > std::min(range_bytes_max_, mvcc::kAnswerBytesMax)) item.range.reset();
   }
   TRY(ComputeSizes());
-  measured_ = true;
+  phase_ = Phase::kWrite;
   next_ = 0;
   return true;
 }
@@ -124,8 +165,6 @@ Status ResponseTask::ComputeSizes() {
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
   size_ = total;
-  const auto exact = [](const Item& item) { return item.range == nullptr || item.range->exact(); };
-  in_parts_ = allows_parts_ && total >= kInPartsBytesMin && std::ranges::all_of(items_, exact);
   return {};
 }
 

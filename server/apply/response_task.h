@@ -10,7 +10,8 @@
 //   response.SetHeader(header);
 //   if (TRY(response.Step(budget))) Send(response.Take());  // else step again in a later turn
 //
-// A large response whose size is exact can be taken in parts while it is written.
+// That is how the response to a write is made. A read calls Advance instead of Step, which lets it
+// reserve memory first, and take the response in parts.
 //
 // Ownership: owns the ranges, so the store must outlive it.
 // Errors: those of mvcc::RangeTask; AnswerTooLarge has the size of the whole response.
@@ -19,9 +20,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "foundation/base/byte_source.h"
@@ -49,37 +52,43 @@ class ResponseTask {
 
   // REQUIRES: called once, before the first Step.
   void SetHeader(std::string_view header);
-  // As in mvcc::RangeTask, for all ranges.
-  Result<bool> MeasureSort(mvcc::ReadBudget& budget);
-  std::size_t sort_bytes() const { return sort_bytes_; }
-  // The first part of Step, which allocates nothing for the response. Returns true when size() and
-  // in_parts() are known.
-  Result<bool> Measure(mvcc::ReadBudget& budget);
-  // Returns true when the response is complete.
+  // For a description that takes steps itself. `describe` returns true when it is complete.
+  using Describe = std::function<Result<bool>(ResponseTask&, mvcc::ReadBudget&)>;
+  void DescribeInSteps(Describe describe) { describe_ = std::move(describe); }
+
+  // Writes the response into one string. Returns true when it is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true, and no part was taken.
+  // REQUIRES: the response is complete, and no part was taken.
   std::string Take();
 
-  // Keeps the buffers of the reader threads, instead of copying them into one string. TakePart then
-  // takes a response that is not flat. REQUIRES: called before the first Step.
-  void AllowPieces() { allows_pieces_ = true; }
-  bool is_flat() const { return out_.is_flat(); }
+  // What the caller must do before it calls Advance again.
+  enum class Next : std::uint8_t {
+    kContinue,
+    kReserveSort,    // sort_bytes() is known
+    kReserveWindow,  // size() and row_bytes_max() are known; the time for WriteInParts
+    kSendPart,
+    kSendLast,  // the response is complete
+  };
+  Result<Next> Advance(mvcc::ReadBudget& budget);
   // About how much the reader pool reads ahead of the steps.
   void set_ahead_bytes(std::size_t bytes) { ahead_bytes_ = bytes; }
-
-  // Lets a large response be taken in parts. REQUIRES: called before the first Step.
-  void AllowParts() { allows_parts_ = allows_pieces_ = true; }
-  // Whether enough is written for a part that is not the last one.
-  bool part_ready() const;
-  // Takes what was written since the last call. REQUIRES: part_ready(), or the last Step returned
-  // true.
+  void WriteInParts(std::size_t ahead_bytes);
+  // Takes what was written since the last call, without copying the buffers of the reader pool.
   std::unique_ptr<ByteSource> TakePart();
-  bool in_parts() const { return in_parts_; }
+
+  // As in mvcc::RangeTask, for all ranges that are not written yet.
+  bool holds_up_compaction() const;
+  std::size_t detach_bytes() const;
+  Result<bool> Detach(mvcc::ReadBudget& budget);
+
+  std::size_t sort_bytes() const { return sort_bytes_; }
+  std::size_t size() const { return size_; }
+  std::size_t row_bytes_max() const { return row_bytes_max_; }
   std::size_t taken_bytes() const { return taken_bytes_; }
-  bool part_taken() const { return taken_bytes_ > 0; }
-  std::size_t size() const { return size_; }  // as measured
+  bool is_flat() const { return out_.is_flat(); }  // Take copies nothing
 
  private:
+  enum class Phase : std::uint8_t { kPrepare, kMeasure, kWrite };
   enum class Kind : std::uint8_t { kOpen, kClose, kRange };
   struct Item {
     Kind kind;
@@ -93,6 +102,9 @@ class ResponseTask {
     std::size_t end;
   };
 
+  Result<bool> Prepare(mvcc::ReadBudget& budget);
+  Result<bool> Measure(mvcc::ReadBudget& budget);
+  Result<bool> WriteItems(mvcc::ReadBudget& budget);
   Status ComputeSizes();
   std::size_t written_bytes() const { return taken_bytes_ + out_.size(); }
   Result<bool> Write(Item& item, mvcc::ReadBudget& budget);
@@ -100,15 +112,15 @@ class ResponseTask {
   std::size_t range_bytes_max_;
   std::vector<Item> items_;
   std::string tail_;  // the fields after the last item
-  bool measured_ = false;
-  bool allows_pieces_ = false;
+  Describe describe_;
+  Phase phase_ = Phase::kPrepare;
   std::size_t ahead_bytes_ = mvcc::RecordReader::kAheadBytesDefault;
   std::size_t range_bytes_ = 0;  // of the ranges that have been measured
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;         // the item that is being measured or written
   std::size_t size_ = 0;
   std::size_t sort_bytes_ = 0;
-  bool allows_parts_ = false;
+  std::size_t row_bytes_max_ = 0;
   bool in_parts_ = false;        // then the measured sizes are final
   std::size_t taken_bytes_ = 0;  // before out_
   std::vector<Length> open_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "server/budget/shares.h"
 #include "server/process/process_facts.h"
 #include "server/process/resource_limits.h"
 
@@ -14,8 +15,6 @@ constexpr std::uint64_t kCacheBytesMin = 4 * kMebibyte;
 constexpr std::uint64_t kCacheBytesMax = kMebibyte << 20U;
 // The record cache allocates its hash table at the start, and is freed in one turn of the loop.
 constexpr std::uint64_t kRecordCacheBytesMax = 2048 * kMebibyte;
-constexpr std::uint64_t kWriteBufferBytesMax = 16 * kMebibyte;
-constexpr std::uint64_t kLogBytesMax = 256 * kMebibyte;
 constexpr std::uint64_t kOpenFilesForAllMin = 16384;
 // For the WAL, event loops and outgoing connections, as in etcd.
 constexpr std::uint64_t kReservedFiles = 150;
@@ -44,7 +43,8 @@ MemberBudget MakeMemberBudget(std::uint64_t cache_bytes,
                               std::optional<std::uint64_t> memory_limit_bytes,
                               std::uint64_t open_files_max) {
   if (cache_bytes == 0) {
-    cache_bytes = memory_limit_bytes ? *memory_limit_bytes / 8 : kCacheBytesWithoutLimit;
+    cache_bytes = memory_limit_bytes ? budget::shares::kCaches.Of(*memory_limit_bytes)
+                                     : kCacheBytesWithoutLimit;
   }
   cache_bytes = std::clamp(cache_bytes, kCacheBytesMin, kCacheBytesMax);
   const std::uint64_t records = std::min(cache_bytes / 4 * 3, kRecordCacheBytesMax);
@@ -52,8 +52,8 @@ MemberBudget MakeMemberBudget(std::uint64_t cache_bytes,
   return {.block_cache_bytes = cache_bytes - records,
           .record_cache_bytes = records,
           .open_files_max = OpenFilesPerDatabase(open_files_max),
-          .write_buffer_bytes = std::min(planned / 64, kWriteBufferBytesMax),
-          .log_bytes = std::min(planned / 12, kLogBytesMax),
+          .write_buffer_bytes = budget::shares::kWriteBuffer.Of(planned),
+          .log_bytes = budget::shares::kRaftLog.Of(planned),
           .clients = budget::ClientMemory(memory_limit_bytes)};
 }
 

@@ -1,7 +1,6 @@
 // MemberBudget: divides a member's memory limit and its file descriptors.
 //
-// The shares leave room for the key index, which grows with the data. The kernel uses
-// whatever is left to cache the compressed files.
+// server/budget/shares.h has the table of the memory shares.
 //
 // Thread: any.
 #pragma once

@@ -1,51 +1,53 @@
 #include "server/budget/client_memory.h"
 
 #include <algorithm>
+#include <array>
+
+#include "server/budget/shares.h"
 
 namespace quorate::server::budget {
 namespace {
 
-constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20U;
-// Every write waits for those ahead of it in the log, so more would only add latency.
-constexpr std::uint64_t kProposedBytesMax = 8 * kMebibyte;
+struct PoolRow {
+  const char* name;
+  std::shared_ptr<Pool> ClientMemory::*pool;
+  Share share;
+};
 
-std::shared_ptr<Pool> MakePool(std::optional<std::uint64_t> limit, std::uint64_t divisor,
-                               std::uint64_t bytes_max = UINT64_MAX) {
-  return std::make_shared<Pool>(std::min(PlannedBytes(limit) / divisor, bytes_max));
-}
+constexpr auto kPools = std::to_array<PoolRow>({
+    {"open_calls", &ClientMemory::open_calls, shares::kOpenCalls},
+    {"requests", &ClientMemory::requests, shares::kRequests},
+    {"small_writes", &ClientMemory::small_writes, shares::kSmallWrites},
+    {"large_writes", &ClientMemory::large_writes, shares::kLargeWrites},
+    {"delayed_writes", &ClientMemory::delayed_writes, shares::kDelayedWrites},
+    {"write_responses", &ClientMemory::write_responses, shares::kWriteResponses},
+    {"small_reads", &ClientMemory::small_reads, shares::kSmallReads},
+    {"large_reads", &ClientMemory::large_reads, shares::kLargeReads},
+    {"sorts", &ClientMemory::sorts, shares::kSorts},
+    {"watch_events", &ClientMemory::watch_events, shares::kWatchEvents},
+    {"watch_backlog", &ClientMemory::watch_backlog, shares::kWatchBacklog},
+    {"socket_buffers", &ClientMemory::socket_buffers, shares::kSocketBuffers},
+});
 
 }  // namespace
 
-std::uint64_t PlannedBytes(std::optional<std::uint64_t> memory_limit_bytes) {
-  return std::max(memory_limit_bytes.value_or(4096 * kMebibyte), 64 * kMebibyte);
+ClientMemory::ClientMemory(std::optional<std::uint64_t> memory_limit_bytes)
+    : oversized_bytes_max(memory_limit_bytes.value_or(SIZE_MAX) / 2),
+      watch_round_bytes(std::min(PlannedBytes(memory_limit_bytes) / 512, 4 * kMiB)) {
+  for (const PoolRow& row : kPools)
+    this->*row.pool = std::make_shared<Pool>(row.share.Of(PlannedBytes(memory_limit_bytes)));
 }
 
-ClientMemory::ClientMemory(std::optional<std::uint64_t> memory_limit_bytes)
-    : requests(MakePool(memory_limit_bytes, 16)),
-      small_writes(MakePool(memory_limit_bytes, 64, kProposedBytesMax)),
-      large_writes(MakePool(memory_limit_bytes, 64, kProposedBytesMax)),
-      delayed_writes(MakePool(memory_limit_bytes, 32)),
-      small_reads(MakePool(memory_limit_bytes, 64)),
-      large_reads(MakePool(memory_limit_bytes, 8)),
-      sorts(MakePool(memory_limit_bytes, 64)),
-      watch_events(MakePool(memory_limit_bytes, 16)),
-      watch_backlog(MakePool(memory_limit_bytes, 64)),
-      waiting_write_bytes_max(PlannedBytes(memory_limit_bytes) / 8),
-      response_bytes_max(memory_limit_bytes.value_or(SIZE_MAX) / 2),
-      unreserved_response_bytes_max(PlannedBytes(memory_limit_bytes) / 4),
-      open_call_bytes_max(PlannedBytes(memory_limit_bytes) / 6),
-      watch_round_bytes(std::min(PlannedBytes(memory_limit_bytes) / 512, 4 * kMebibyte)) {}
+void ClientMemory::SetLimit(std::optional<std::uint64_t> memory_limit_bytes) const {
+  for (const PoolRow& row : kPools)
+    (this->*row.pool)->Resize(row.share.Of(PlannedBytes(memory_limit_bytes)));
+}
 
-std::array<std::pair<const char*, Pool*>, 9> ClientMemory::pools() const {
-  return {{{"requests", requests.get()},
-           {"small_writes", small_writes.get()},
-           {"large_writes", large_writes.get()},
-           {"delayed_writes", delayed_writes.get()},
-           {"small_reads", small_reads.get()},
-           {"large_reads", large_reads.get()},
-           {"sorts", sorts.get()},
-           {"watch_events", watch_events.get()},
-           {"watch_backlog", watch_backlog.get()}}};
+std::vector<std::pair<const char*, Pool*>> ClientMemory::pools() const {
+  std::vector<std::pair<const char*, Pool*>> named;
+  named.reserve(kPools.size());
+  for (const PoolRow& row : kPools) named.emplace_back(row.name, (this->*row.pool).get());
+  return named;
 }
 
 }  // namespace quorate::server::budget

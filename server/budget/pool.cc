@@ -1,136 +1,258 @@
 #include "server/budget/pool.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "foundation/base/check.h"
 
 namespace quorate::server::budget {
+namespace {
+
+constexpr std::size_t kWaitersBeforeDropMin = 64;
+
+bool IsAtLeastHalfOfAverage(std::size_t part, std::size_t total, std::size_t parts) {
+  return 2 * part * parts >= total;
+}
+
+}  // namespace
 
 class Pool::Grant final : public Reservation {
  public:
-  Grant(std::shared_ptr<Pool> pool, Flow flow, std::size_t bytes)
-      : pool_(std::move(pool)), flow_(flow), bytes_(bytes) {}
-  ~Grant() override { pool_->Release(flow_, bytes_); }
+  Grant(std::shared_ptr<Pool> pool, Client client, std::size_t bytes, std::size_t occupied,
+        bool charged)
+      : pool_(std::move(pool)),
+        client_(client),
+        bytes_(bytes),
+        occupied_(occupied),
+        charged_(charged) {}
+  ~Grant() override { pool_->Release(*this); }
   Grant(const Grant&) = delete;
   Grant& operator=(const Grant&) = delete;
 
-  bool wanted() const override { return pool_->IsWanted(flow_); }
+  WantedBy wanted_by() const override { return pool_->WhoWants(*this); }
 
  private:
+  friend Pool;
+  bool oversized() const { return bytes_ > occupied_; }
+
   const std::shared_ptr<Pool> pool_;
-  const Flow flow_;
+  const Client client_;
   const std::size_t bytes_;
+  const std::size_t occupied_;
+  const bool charged_;
 };
 
-std::size_t Pool::Clamp(std::size_t bytes) const {
-  return std::clamp<std::size_t>(bytes, 1, capacity_);
+std::size_t Pool::Account::HeldBy(std::uint64_t connection) const {
+  const auto found = held_by_connection.find(connection);
+  return found == held_by_connection.end() ? 0 : found->second;
 }
 
-bool Pool::IsWithinShare(const Account& account, std::size_t bytes) const {
-  return account.held == 0 || account.held + bytes <= free();
+std::size_t Pool::Occupies(std::size_t bytes) const {
+  return std::clamp<std::size_t>(bytes, 1, capacity_ / 2);
 }
 
-ReservationPtr Pool::TryReserve(Flow flow, std::size_t bytes) {
-  bytes = Clamp(bytes);
+Pool::Blocker Pool::FindBlocker(Client client, std::size_t bytes) const {
+  if (bytes > Occupies(bytes) && oversized_ > 0) return Blocker::kOversized;
+  const std::size_t needed = occupied_ + Occupies(bytes);
+  const auto found = accounts_.find(client.flow);
+  if (found == accounts_.end() || found->second.held == 0)
+    return needed > capacity_ ? Blocker::kAnyone : Blocker::kNone;
+  const Account& account = found->second;
+  const std::size_t own = account.HeldBy(client.connection);
+  if (own > 0)
+    return needed + account.held + own > capacity_ ? Blocker::kConnection : Blocker::kNone;
+  // One stalled connection never blocks its flow, whatever it holds.
+  const std::size_t shared =
+      account.held_by_connection.size() > 1 ? account.held : account.held / 2;
+  return needed + shared > capacity_ ? Blocker::kFlow : Blocker::kNone;
+}
+
+ReservationPtr Pool::TryReserve(Client client, std::size_t bytes) {
   const MutexLock lock(mutex_);
-  if (exhausted_ || bytes > free()) return nullptr;
-  auto& entry = *accounts_.try_emplace(flow).first;
-  if (!entry.second.waiters.empty() || !IsWithinShare(entry.second, bytes)) return nullptr;
-  return Take(entry, bytes);
+  if (exhausted_ || FindBlocker(client, bytes) != Blocker::kNone) return nullptr;
+  if (!accounts_[client.flow].waiters.empty()) return nullptr;
+  return Take(client, bytes);
 }
 
-void Pool::Reserve(Flow flow, std::size_t bytes, Granted granted) {
+void Pool::Reserve(Client client, std::size_t bytes, Granted granted, IsCancelled is_cancelled) {
+  bool has_doubled = false;
   {
     const MutexLock lock(mutex_);
-    auto& entry = *accounts_.try_emplace(flow).first;
-    entry.second.waiters.push_back({Clamp(bytes), std::move(granted)});
-    entry.second.waiting_bytes += Clamp(bytes);
-    ++usage_.waiting;
+    RoundRobin<Waiter>& waiters = accounts_[client.flow].waiters;
+    waiters.Push(client.connection, {bytes, std::move(granted), std::move(is_cancelled)});
+    if (waiters.size() == 1) Schedule(client.flow);
     ++usage_.delayed;
-    if (entry.second.waiters.size() == 1) Schedule(entry);
-    if (std::exchange(dispatching_, true)) return;
+    has_doubled = ++usage_.waiting > kWaitersBeforeDropMin + (2 * waiting_after_drop_);
   }
+  if (has_doubled) DropCancelled();
   Dispatch();
 }
 
-void Pool::Schedule(Accounts::value_type& entry) {
-  order_.emplace(virtual_time_ + entry.second.waiters.front().bytes, &entry);
+ReservationPtr Pool::Charge(Client client, std::size_t bytes) {
+  const MutexLock lock(mutex_);
+  return Take(client, bytes, /*charged=*/true);
 }
 
-ReservationPtr Pool::Take(Accounts::value_type& entry, std::size_t bytes) {
-  entry.second.held += bytes;
+// One flow stops below 11/8 of the capacity, so it takes several to shut out those that hold
+// little.
+bool Pool::Crowds(Flow flow) const {
+  if (occupied_ <= capacity_ / 8 * 7) return false;
+  if (occupied_ > capacity_ / 8 * 11) return true;
+  const auto found = accounts_.find(flow);
+  return found != accounts_.end() &&
+         IsAtLeastHalfOfAverage(found->second.held, occupied_, accounts_.size());
+}
+
+bool Pool::IsCrowdedByFlow(Flow flow) const {
+  const MutexLock lock(mutex_);
+  return Crowds(flow);
+}
+
+bool Pool::IsCrowdedByConnection(Client client) const {
+  const MutexLock lock(mutex_);
+  if (!Crowds(client.flow) || !accounts_.contains(client.flow)) return false;
+  const Account& account = accounts_.at(client.flow);
+  return IsAtLeastHalfOfAverage(account.HeldBy(client.connection), account.held,
+                                account.held_by_connection.size());
+}
+
+ReservationPtr Pool::Take(Client client, std::size_t bytes, bool charged) {
+  auto grant = std::make_shared<Grant>(shared_from_this(), client, bytes, Occupies(bytes), charged);
+  Account& account = accounts_[client.flow];
+  account.held += grant->occupied_;
+  account.held_by_connection[client.connection] += grant->occupied_;
+  occupied_ += grant->occupied_;
+  if (grant->oversized()) ++oversized_;
   usage_.reserved_bytes += bytes;
-  CHECK(usage_.reserved_bytes <= capacity_);
-  return std::make_shared<Grant>(shared_from_this(), entry.first, bytes);
+  CHECK(charged || occupied_ <= capacity_);
+  return grant;
 }
 
-void Pool::Release(Flow flow, std::size_t bytes) {
+void Pool::Release(const Grant& grant) {
   {
     const MutexLock lock(mutex_);
-    const auto found = accounts_.find(flow);
-    CHECK(found != accounts_.end() && found->second.held >= bytes);
-    found->second.held -= bytes;
-    usage_.reserved_bytes -= bytes;
-    if (found->second.held == 0 && found->second.waiters.empty()) accounts_.erase(found);
-    if (order_.empty() || std::exchange(dispatching_, true)) return;
+    Account& account = accounts_.at(grant.client_.flow);
+    std::size_t& own = account.held_by_connection.at(grant.client_.connection);
+    CHECK(own >= grant.occupied_);
+    own -= grant.occupied_;
+    if (own == 0) account.held_by_connection.erase(grant.client_.connection);
+    account.held -= grant.occupied_;
+    if (account.held == 0 && account.waiters.empty()) accounts_.erase(grant.client_.flow);
+    occupied_ -= grant.occupied_;
+    if (grant.oversized()) --oversized_;
+    usage_.reserved_bytes -= grant.bytes_;
+    if (order_.empty()) return;
   }
   Dispatch();
+}
+
+Reservation::WantedBy Pool::WhoWants(const Grant& grant) const {
+  using enum Reservation::WantedBy;
+  const MutexLock lock(mutex_);
+  const Client holder = grant.client_;
+  if (grant.charged_) return Crowds(holder.flow) ? kOthers : kNobody;
+  const Account& account = accounts_.at(holder.flow);
+  const std::size_t own_waiters = account.waiters.count(holder.connection);
+  if (exhausted_ || (grant.oversized() && usage_.waiting > own_waiters)) return kOthers;
+  // A connection that holds more waits because of its own share.
+  for (const std::uint64_t other : account.waiters.turns()) {
+    if (other != holder.connection && account.HeldBy(other) <= account.HeldBy(holder.connection))
+      return kOthers;
+  }
+  return own_waiters > 0 ? kOwnConnection : kNobody;
+}
+
+void Pool::Schedule(Flow flow) {
+  const RoundRobin<Waiter>& waiters = accounts_.at(flow).waiters;
+  order_.emplace(virtual_time_ + Occupies(waiters.front(waiters.turns().front()).bytes), flow);
 }
 
 // Runs on one thread at a time, so callbacks that drop their reservations do not recurse.
 void Pool::Dispatch() {
-  while (true) {
-    auto [granted, reservation] = GrantNext();
-    if (reservation == nullptr) return;
-    granted(std::move(reservation));
+  {
+    const MutexLock lock(mutex_);
+    if (std::exchange(dispatching_, true)) return;
+  }
+  while (std::optional<Served> served = ServeNext()) {
+    if (served->memory != nullptr) served->waiter.granted(std::move(served->memory));
   }
 }
 
-std::pair<Pool::Granted, ReservationPtr> Pool::GrantNext() {
+// Later requests must not take the bytes that an earlier one waits for. So the search leaves a flow
+// at a request that waits for that flow, and ends at one that waits for anyone.
+std::optional<Pool::Served> Pool::ServeNext() {
   const MutexLock lock(mutex_);
   exhausted_ = false;
-  for (auto next = order_.begin(); next != order_.end(); ++next) {
-    auto& entry = *next->second;
-    Account& account = entry.second;
-    const std::size_t bytes = account.waiters.front().bytes;
-    if (!IsWithinShare(account, bytes)) continue;
-    exhausted_ = bytes > free();
-    if (exhausted_) break;  // later requests must not take what it waits for
-    virtual_time_ = std::max(virtual_time_, next->first);
-    order_.erase(next);
-    Granted granted = std::move(account.waiters.front().granted);
-    account.waiters.pop_front();
-    account.waiting_bytes -= bytes;
-    --usage_.waiting;
-    if (!account.waiters.empty()) Schedule(entry);
-    return {std::move(granted), Take(entry, bytes)};
+  for (auto turn = order_.begin(); turn != order_.end() && !exhausted_; ++turn) {
+    const RoundRobin<Waiter>& waiters = accounts_.at(turn->second).waiters;
+    for (const std::uint64_t connection : waiters.turns()) {
+      const Client client{turn->second, connection};
+      const Waiter& waiter = waiters.front(connection);
+      if (waiter.cancelled()) return Serve(turn, client, /*grants=*/false);
+      const Blocker blocker = FindBlocker(client, waiter.bytes);
+      if (blocker == Blocker::kNone) return Serve(turn, client, /*grants=*/true);
+      exhausted_ = blocker == Blocker::kAnyone;
+      if (exhausted_ || blocker == Blocker::kFlow) break;
+    }
   }
   dispatching_ = false;
-  return {};
+  return std::nullopt;
+}
+
+Pool::Served Pool::Serve(Order::iterator turn, Client client, bool grants) {
+  Account& account = accounts_.at(client.flow);
+  Served served{account.waiters.Pop(client.connection), nullptr};
+  --usage_.waiting;
+  if (grants) {
+    served.memory = Take(client, served.waiter.bytes);
+    virtual_time_ = std::max(virtual_time_, turn->first);
+  }
+  order_.erase(turn);
+  if (!account.waiters.empty()) {
+    Schedule(client.flow);
+  } else if (account.held == 0) {
+    accounts_.erase(client.flow);
+  }
+  return served;
+}
+
+void Pool::DropCancelled() {
+  DropIf([](const Waiter& waiter) { return waiter.cancelled(); });
 }
 
 void Pool::DropWaiters() {
+  DropIf([](const Waiter& /*waiter*/) { return true; });
+}
+
+void Pool::DropIf(bool (*matches)(const Waiter&)) {
   std::list<Waiter> dropped;  // destroyed without the lock, because they may own reservations
-  const MutexLock lock(mutex_);
-  for (auto& [flow, account] : accounts_) {
-    dropped.splice(dropped.end(), account.waiters);
-    account.waiting_bytes = 0;
+  {
+    const MutexLock lock(mutex_);
+    for (auto next = order_.begin(); next != order_.end();) {
+      const auto turn = next++;
+      Account& account = accounts_.at(turn->second);
+      dropped.splice(dropped.end(), account.waiters.ExtractIf(matches));
+      if (!account.waiters.empty()) continue;
+      if (account.held == 0) accounts_.erase(turn->second);
+      order_.erase(turn);
+    }
+    usage_.waiting -= dropped.size();
+    waiting_after_drop_ = usage_.waiting;
   }
-  order_.clear();
-  std::erase_if(accounts_, [](const auto& entry) { return entry.second.held == 0; });
-  usage_.waiting = 0;
-  exhausted_ = false;
+  Dispatch();
 }
 
-bool Pool::IsWanted(Flow flow) const {
-  const MutexLock lock(mutex_);
-  return exhausted_ || !accounts_.at(flow).waiters.empty();
+void Pool::Resize(std::size_t capacity) {
+  {
+    const MutexLock lock(mutex_);
+    capacity_ = capacity;
+  }
+  Dispatch();
 }
 
-std::size_t Pool::waiting_bytes(Flow flow) const {
+std::size_t Pool::capacity() const {
   const MutexLock lock(mutex_);
-  const auto found = accounts_.find(flow);
-  return found == accounts_.end() ? 0 : found->second.waiting_bytes;
+  return capacity_;
 }
 
 Pool::Usage Pool::usage() const {

@@ -1,16 +1,18 @@
 // Pool: bytes that requests reserve before they allocate them, with fair queues for those that
 // wait.
 //
-//   if (ReservationPtr memory = pool->TryReserve(flow, bytes)) return Run(memory);
-//   pool->Reserve(flow, bytes, [](ReservationPtr memory) { Run(memory); });
+//   if (ReservationPtr memory = pool->TryReserve(client, bytes)) return Run(memory);
+//   pool->Reserve(client, bytes, [](ReservationPtr memory) { Run(memory); }, is_cancelled);
 //
-// A flow is one user or client. Beyond its first reservation, it may hold only as much as is still
-// free. So one greedy flow takes half of the pool, n of them leave 1/(n+1), and a newcomer rarely
-// waits. Waiting flows get equal bytes, and each is served in order. A reservation that is larger
-// than the pool takes all of it.
+// A request is granted if it fits into the free bytes together with what its flow and its
+// connection already hold. So one flow takes about half of the pool, one connection a third, and a
+// newcomer rarely waits. Waiting flows get equal bytes, and their connections take turns.
+//
+// A reservation of more than half of the pool is oversized. It occupies only that half, so that
+// others still pass, and only one such reservation is granted at a time.
 //
 // Ownership: a reservation keeps its pool alive, and returns its bytes when it is destroyed.
-// Thread: any. Callbacks run on the thread that reserves or releases, without the lock.
+// Thread: any. Granted runs on the thread that reserves or releases, without the lock.
 #pragma once
 
 #include <cstddef>
@@ -19,27 +21,28 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <unordered_map>
-#include <utility>
 
 #include "foundation/base/mutex.h"
+#include "server/budget/client.h"
+#include "server/budget/round_robin.h"
 
 namespace quorate::server::budget {
-
-using Flow = std::uint64_t;
-inline constexpr Flow kServerFlow = 0;  // work that belongs to no client
 
 class Reservation {
  public:
   virtual ~Reservation() = default;
-  // Whether a waiting request could use these bytes.
-  virtual bool wanted() const = 0;
+  // Whose requests wait for these bytes.
+  enum class WantedBy : std::uint8_t { kNobody, kOwnConnection, kOthers };
+  virtual WantedBy wanted_by() const = 0;
 };
 using ReservationPtr = std::shared_ptr<const Reservation>;
 
 class Pool : public std::enable_shared_from_this<Pool> {
  public:
   using Granted = std::function<void(ReservationPtr)>;
+  using IsCancelled = std::function<bool()>;  // runs on any thread, under the pool's lock
   struct Usage {
     std::size_t reserved_bytes = 0;
     std::size_t waiting = 0;
@@ -49,14 +52,24 @@ class Pool : public std::enable_shared_from_this<Pool> {
   explicit Pool(std::size_t capacity) : capacity_(capacity) {}
 
   // Null if the request would have to wait.
-  ReservationPtr TryReserve(Flow flow, std::size_t bytes);
-  // A caller that no longer needs the bytes drops them when they are granted.
-  void Reserve(Flow flow, std::size_t bytes, Granted granted);
-  // Destroys the waiting callbacks without calling them.
+  ReservationPtr TryReserve(Client client, std::size_t bytes);
+  void Reserve(Client client, std::size_t bytes, Granted granted,
+               IsCancelled is_cancelled = nullptr);
+
+  // Counts bytes that are already allocated, so it cannot wait or fail. The caller bounds them by
+  // accepting no more work from those who crowd the pool.
+  ReservationPtr Charge(Client client, std::size_t bytes);
+  // Whether the pool is nearly full, and this flow or connection is among those that hold most.
+  bool IsCrowdedByFlow(Flow flow) const;
+  bool IsCrowdedByConnection(Client client) const;
+
+  // Existing reservations stay valid.
+  void Resize(std::size_t capacity);
+  // These destroy waiting callbacks without calling them. The first also happens as queues grow.
+  void DropCancelled();
   void DropWaiters();
 
-  std::size_t capacity() const { return capacity_; }
-  std::size_t waiting_bytes(Flow flow) const;
+  std::size_t capacity() const;
   Usage usage() const;
 
  private:
@@ -64,32 +77,47 @@ class Pool : public std::enable_shared_from_this<Pool> {
   struct Waiter {
     std::size_t bytes;
     Granted granted;
+    IsCancelled is_cancelled;
+    bool cancelled() const { return is_cancelled && is_cancelled(); }
   };
   struct Account {
     std::size_t held = 0;
-    std::size_t waiting_bytes = 0;
-    std::list<Waiter> waiters;
+    std::unordered_map<std::uint64_t, std::size_t> held_by_connection;
+    RoundRobin<Waiter> waiters;  // by connection
+    std::size_t HeldBy(std::uint64_t connection) const;
   };
-  using Accounts = std::unordered_map<Flow, Account>;
-
-  std::size_t Clamp(std::size_t bytes) const;
-  std::size_t free() const QUORATE_REQUIRES(mutex_) { return capacity_ - usage_.reserved_bytes; }
-  bool IsWithinShare(const Account& account, std::size_t bytes) const QUORATE_REQUIRES(mutex_);
-  void Schedule(Accounts::value_type& entry) QUORATE_REQUIRES(mutex_);
-  ReservationPtr Take(Accounts::value_type& entry, std::size_t bytes) QUORATE_REQUIRES(mutex_);
-  void Release(Flow flow, std::size_t bytes);
-  bool IsWanted(Flow flow) const;
-  void Dispatch();
-  std::pair<Granted, ReservationPtr> GrantNext();
-
-  const std::size_t capacity_;
-  mutable Mutex mutex_;
-  Usage usage_ QUORATE_GUARDED_BY(mutex_);
-  Accounts accounts_ QUORATE_GUARDED_BY(mutex_);  // of the flows that hold or wait
-  // The waiting flows, by the virtual time at which their first request ends. That time is counted
+  struct Served {
+    Waiter waiter;
+    ReservationPtr memory;  // null if the waiter is cancelled
+  };
+  // Who must release memory before a request can be granted.
+  enum class Blocker : std::uint8_t { kNone, kConnection, kFlow, kOversized, kAnyone };
+  // The waiting flows, by the virtual time at which their next request ends. That time is counted
   // in bytes (self-clocked fair queueing).
-  std::multimap<std::uint64_t, Accounts::value_type*> order_ QUORATE_GUARDED_BY(mutex_);
+  using Order = std::multimap<std::uint64_t, Flow>;
+
+  std::size_t Occupies(std::size_t bytes) const QUORATE_REQUIRES(mutex_);
+  Blocker FindBlocker(Client client, std::size_t bytes) const QUORATE_REQUIRES(mutex_);
+  bool Crowds(Flow flow) const QUORATE_REQUIRES(mutex_);
+  ReservationPtr Take(Client client, std::size_t bytes, bool charged = false)
+      QUORATE_REQUIRES(mutex_);
+  void Release(const Grant& grant);
+  Reservation::WantedBy WhoWants(const Grant& grant) const;
+  void Schedule(Flow flow) QUORATE_REQUIRES(mutex_);
+  void Dispatch();
+  std::optional<Served> ServeNext();
+  Served Serve(Order::iterator turn, Client client, bool grants) QUORATE_REQUIRES(mutex_);
+  void DropIf(bool (*matches)(const Waiter&));
+
+  mutable Mutex mutex_;
+  std::size_t capacity_ QUORATE_GUARDED_BY(mutex_);
+  std::size_t occupied_ QUORATE_GUARDED_BY(mutex_) = 0;
+  std::size_t oversized_ QUORATE_GUARDED_BY(mutex_) = 0;  // reservations
+  Usage usage_ QUORATE_GUARDED_BY(mutex_);
+  std::unordered_map<Flow, Account> accounts_ QUORATE_GUARDED_BY(mutex_);  // that hold or wait
+  Order order_ QUORATE_GUARDED_BY(mutex_);
   std::uint64_t virtual_time_ QUORATE_GUARDED_BY(mutex_) = 0;
+  std::size_t waiting_after_drop_ QUORATE_GUARDED_BY(mutex_) = 0;
   bool exhausted_ QUORATE_GUARDED_BY(mutex_) = false;  // a flow that holds nothing has to wait
   bool dispatching_ QUORATE_GUARDED_BY(mutex_) = false;
 };

@@ -1,5 +1,7 @@
 #include "server/duties/periodic_tasks.h"
 
+#include "server/process/resource_limits.h"
+
 namespace quorate::server::duties {
 
 PeriodicTasks::PeriodicTasks(const Parts& parts, const AutoCompactionOptions& compaction)
@@ -9,20 +11,20 @@ PeriodicTasks::PeriodicTasks(const Parts& parts, const AutoCompactionOptions& co
       leader_interval_(parts.election_timeout),
       leader_timer_(*parts.loop),
       context_(*parts.context),
-      quota_timer_(*parts.loop) {}
+      second_timer_(*parts.loop) {}
 
 void PeriodicTasks::Start() {
   cluster_version_.Start();
   auto_compaction_.Start();
   PollLeader();
-  TickQuotas();
+  Tick();
 }
 
 void PeriodicTasks::Stop() {
   cluster_version_.Stop();
   auto_compaction_.Stop();
   leader_timer_.Cancel();
-  quota_timer_.Cancel();
+  second_timer_.Cancel();
 }
 
 void PeriodicTasks::PollLeader() {
@@ -30,9 +32,12 @@ void PeriodicTasks::PollLeader() {
   leader_timer_.Set(leader_interval_, [this] { PollLeader(); });
 }
 
-void PeriodicTasks::TickQuotas() {
+void PeriodicTasks::Tick() {
   context_.OnLoop([](const api::State& state) { state.quotas.Tick(state); });
-  quota_timer_.Set(std::chrono::seconds(1), [this] { TickQuotas(); });
+  // Kubernetes resizes pods in place. A limit that cannot be read now stays in force.
+  if (const auto limit = process::ReadMemoryLimit()) context_.memory.SetLimit(limit);
+  for (const auto& [name, pool] : context_.memory.pools()) pool->DropCancelled();
+  second_timer_.Set(std::chrono::seconds(1), [this] { Tick(); });
 }
 
 }  // namespace quorate::server::duties

@@ -1,7 +1,7 @@
 // PeriodicTasks: the timers that a running member drives.
 //
 //   every member   ends the streams that require a leader when there is none (api/leader_watch.h),
-//                  and follows the quotas (api/quota_enforcer.h)
+//                  and follows the quotas (api/quota_enforcer.h) and its memory limit
 //   the leader     keeps the cluster version (cluster_version.h), and compacts the history if asked
 //                  to (auto_compaction.h)
 //
@@ -39,7 +39,7 @@ class PeriodicTasks {
 
  private:
   void PollLeader();
-  void TickQuotas();
+  void Tick();
 
   ClusterVersion cluster_version_;
   AutoCompaction auto_compaction_;
@@ -47,7 +47,7 @@ class PeriodicTasks {
   const std::chrono::nanoseconds leader_interval_;
   net::Timer leader_timer_;
   const api::State& context_;
-  net::Timer quota_timer_;
+  net::Timer second_timer_;
 };
 
 }  // namespace quorate::server::duties

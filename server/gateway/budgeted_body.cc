@@ -6,19 +6,21 @@
 #include <utility>
 
 #include "server/rpc/held_memory.h"
-#include "server/rpc/host_list.h"
 
 namespace quorate::server::gateway {
 namespace {
 
 constexpr std::size_t kUnreservedBodyBytesMax = std::size_t{64} << 10U;
 
-// The exchange's callbacks own it, and `done` owns the exchange.
+// The exchange's callbacks own it.
 class BudgetedBody : public std::enable_shared_from_this<BudgetedBody> {
  public:
-  BudgetedBody(http::HttpExchange& exchange, std::size_t bytes_max, budget::Pool* pool,
-               BodyRead done)
-      : exchange_(exchange), bytes_max_(bytes_max), pool_(pool), done_(std::move(done)) {}
+  BudgetedBody(CallStart start, std::size_t bytes_max, BodyRead done)
+      : start_(std::move(start)), bytes_max_(bytes_max), done_(std::move(done)) {
+    const std::string_view length = start_.exchange->request().headers.Get("Content-Length");
+    std::from_chars(length.data(), length.data() + length.size(), announced_);
+    announced_ = std::min(announced_, bytes_max_);
+  }
 
   // Returns false to pause.
   bool Add(std::string_view bytes) {
@@ -27,8 +29,9 @@ class BudgetedBody : public std::enable_shared_from_this<BudgetedBody> {
     body_.append(bytes);
     if (body_.size() > bytes_max_)
       End(Error{Code::kResourceExhausted, "http: request body too large"});
-    if (body_.size() <= kUnreservedBodyBytesMax || pool_ == nullptr) return true;
-    Reserve(*std::exchange(pool_, nullptr));
+    const bool is_small = std::max(body_.size(), announced_) <= kUnreservedBodyBytesMax;
+    if (!done_ || is_small || std::exchange(asked_, true)) return true;
+    Reserve();
     return false;
   }
 
@@ -41,38 +44,35 @@ class BudgetedBody : public std::enable_shared_from_this<BudgetedBody> {
   }
 
  private:
-  void Reserve(budget::Pool& pool) {
-    const http::Headers& headers = exchange_.request().headers;
-    const std::string_view length = headers.Get("Content-Length");
-    std::size_t bytes = bytes_max_;
-    std::from_chars(length.data(), length.data() + length.size(), bytes);
-    const std::hash<std::string_view> hash;
-    const budget::Flow flow = hash(rpc::WithoutPort(exchange_.connection().remote_address())) +
-                              hash(headers.Get("Authorization"));
-    // The buffer grows to twice the body. Later the message and its proposal take its place.
-    pool.Reserve(
-        flow, 2 * std::min(bytes, bytes_max_),
-        [weak = weak_from_this(), &loop = exchange_.loop()](budget::ReservationPtr memory) {
-          if (weak.expired()) return;
-          loop.Post([weak, memory = std::move(memory)] {
-            if (const auto self = weak.lock()) self->Resume(memory);
-          });
-        });
+  void Reserve() {
+    const auto granted = [weak = weak_from_this(),
+                          &loop = start_.exchange->loop()](budget::ReservationPtr memory) {
+      loop.Post([weak, memory = std::move(memory)] {
+        if (const auto self = weak.lock()) self->Resume(memory);
+      });
+    };
+    // The body and its message. Later the proposal takes the body's place.
+    start_.memory->requests->Reserve(start_.client(),
+                                     2 * (announced_ > 0 ? announced_ : bytes_max_), granted,
+                                     [weak = weak_from_this()] { return weak.expired(); });
   }
 
   void Resume(const budget::ReservationPtr& memory) {
     if (!done_) return;
     memory_ = memory;
+    body_.reserve(announced_);
     held_.emplace(
-        exchange_.loop(), rpc::kStallTimeout, [this] { return body_.size(); },
-        [this] { exchange_.Abort(); });
+        start_.exchange->loop(), rpc::kStallTimeout,
+        [this] { return rpc::HeldMemory::Transfer{body_.size()}; },
+        [this] { start_.exchange->Abort(); });
     held_->Add(memory);
-    exchange_.ResumeBody();
+    start_.exchange->ResumeBody();
   }
 
-  http::HttpExchange& exchange_;
+  const CallStart start_;
   const std::size_t bytes_max_;
-  budget::Pool* pool_;  // null once the memory is asked for
+  std::size_t announced_ = 0;  // by Content-Length
+  bool asked_ = false;         // for memory
   BodyRead done_;
   std::string body_;
   budget::ReservationPtr memory_;
@@ -81,15 +81,10 @@ class BudgetedBody : public std::enable_shared_from_this<BudgetedBody> {
 
 }  // namespace
 
-void ReadBudgetedBody(const std::shared_ptr<http::HttpExchange>& exchange, std::size_t bytes_max,
-                      budget::Pool* pool, BodyRead done) {
-  const auto body = std::make_shared<BudgetedBody>(
-      *exchange, bytes_max, pool,
-      [exchange, done = std::move(done)](const auto& text, const auto& memory) {
-        done(text, memory);
-      });
-  exchange->StreamBody([body](std::string_view bytes) { return body->Add(bytes); },
-                       [body](const Status& status) { body->End(status); });
+void ReadBudgetedBody(const CallStart& start, std::size_t bytes_max, BodyRead done) {
+  const auto body = std::make_shared<BudgetedBody>(start, bytes_max, std::move(done));
+  start.exchange->StreamBody([body](std::string_view bytes) { return body->Add(bytes); },
+                             [body](const Status& status) { body->End(status); });
 }
 
 }  // namespace quorate::server::gateway

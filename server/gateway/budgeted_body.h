@@ -1,4 +1,4 @@
-// ReadBudgetedBody: collects the body of a JSON request. After its first 64 KiB it pauses until the
+// ReadBudgetedBody: collects the body of a JSON request. One of over 64 KiB pauses until the
 // pool has memory for all of it, as a gRPC request does.
 //
 // Thread: the loop of the exchange.
@@ -8,16 +8,14 @@
 #include <memory>
 #include <string>
 
-#include "foundation/http/http_server.h"
 #include "server/budget/pool.h"
+#include "server/gateway/http_call.h"
 
 namespace quorate::server::gateway {
 
 // The reservation is null for a small body. Errors: as http::HttpExchange::ReadBody.
 using BodyRead = std::function<void(const Result<std::string>&, const budget::ReservationPtr&)>;
 
-// Without a pool, nothing pauses.
-void ReadBudgetedBody(const std::shared_ptr<http::HttpExchange>& exchange, std::size_t bytes_max,
-                      budget::Pool* pool, BodyRead done);
+void ReadBudgetedBody(const CallStart& start, std::size_t bytes_max, BodyRead done);
 
 }  // namespace quorate::server::gateway

@@ -84,23 +84,25 @@ class Gateway {
           .route = route,
           .counters = method->second.counters.get(),
           .timed = options_.time_calls,
-          .deadline = deadline},
+          .deadline = deadline,
+          .router = &methods_,
+          .memory = &options_.memory},
          method->second, is_websocket);
     return {};
   }
 
   // The router, and so the method, outlives the request.
-  void Call(CallStart start, const rpc::Router::Method& method, bool is_websocket) const {
-    const bool is_endless = method.endless || is_websocket || start.route->type->client_streaming();
-    if (is_endless && !options_.endless->Add(start.exchange)) return start.exchange->Abort();
+  void Call(const CallStart& received, const rpc::Router::Method& method, bool is_websocket) const {
+    const bool is_endless =
+        method.endless || is_websocket || received.route->type->client_streaming();
+    if (is_endless && !options_.endless->Add(received.exchange)) return received.exchange->Abort();
     const std::size_t bytes_max = options_.message_bytes_max;
     const std::size_t json_bytes_max = bytes_max * kJsonBytesPerByte;
-    if (start.route->type->client_streaming()) {
-      return CallBidiStream(std::move(start), method.streaming,
+    if (received.route->type->client_streaming()) {
+      return CallBidiStream(received, method.streaming,
                             {.json_bytes_max = json_bytes_max, .message_bytes_max = bytes_max});
     }
-    const ExchangePtr exchange = start.exchange;
-    auto run = [start = std::move(start), &method, bytes_max](
+    auto run = [start = received, &method, bytes_max](
                    const Result<std::string>& body,
                    const budget::ReservationPtr& memory = nullptr) mutable {
       if (method.unary && !method.endless) start.request_memory = memory;
@@ -113,8 +115,8 @@ class Gateway {
       }
     };
     // A WebSocket has no end of the body: its first message is the request, and arrives whole.
-    if (is_websocket) return exchange->ReadBody(json_bytes_max, std::move(run));
-    ReadBudgetedBody(exchange, json_bytes_max, options_.request_pool.get(), std::move(run));
+    if (is_websocket) return received.exchange->ReadBody(json_bytes_max, std::move(run));
+    ReadBudgetedBody(received, json_bytes_max, std::move(run));
   }
 
   const rpc::Router& methods_;

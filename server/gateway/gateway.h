@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <functional>
 
+#include "server/budget/client_memory.h"
 #include "server/gateway/endless_requests.h"
 #include "server/rpc/router.h"
 
@@ -26,8 +27,8 @@ struct Options {
   // Limit for a request in protobuf's encoding, as rpc::ServerOptions has it. Its JSON may be eight
   // times as long.
   std::size_t message_bytes_max = 1572864 + 512 * 1024;
-  bool time_calls = false;                       // see rpc::ServerOptions
-  std::shared_ptr<budget::Pool> request_pool{};  // likewise
+  bool time_calls = false;        // see rpc::ServerOptions
+  budget::ClientMemory memory{};  // likewise
   // Whether client certificates identify the user of a gRPC call. The gateway ignores the common
   // name, so it rejects such clients, which would not get the permissions that they expect. Called
   // on any thread.

@@ -51,6 +51,27 @@ void HttpCall::OnCancel(std::function<void()> cancelled) {
   }
 }
 
+bool HttpCall::HasSocketRoom() const {
+  constexpr std::size_t kBufferedBytesMax = std::size_t{32} << 10U;
+  return exchange().buffered_bytes() < kBufferedBytesMax;
+}
+
+void HttpCall::Write(std::string text) {
+  written_bytes_ += text.size();
+  if (!text.empty()) exchange().Send(std::move(text));
+}
+
+rpc::HeldMemory& HttpCall::held() {
+  const auto progress = [this] {
+    const std::size_t buffered = exchange().buffered_bytes();
+    return buffered > 0 ? std::optional(rpc::HeldMemory::Transfer{written_bytes_ - buffered})
+                        : std::nullopt;
+  };
+  if (!held_)
+    held_.emplace(loop(), rpc::kStallTimeout, progress, [this] { shared_from_this()->Abort(); });
+  return *held_;
+}
+
 void HttpCall::FailNow(const Error& error) {
   if (!ClaimAnswer()) return;
   cancelled_.store(true, std::memory_order_release);
@@ -74,6 +95,7 @@ void HttpCall::ClientGone() {
 void HttpCall::Ended(int code) {
   if (!std::exchange(open_, false)) return;
   timer_.Cancel();
+  held_.reset();
   counters().Ended(code);
   if (start_.timed) counters().Took(net::EventLoop::Now() - began_);
   DropCallbacks();

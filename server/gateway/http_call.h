@@ -20,9 +20,12 @@
 #include "foundation/base/result.h"
 #include "foundation/http/http_server.h"
 #include "foundation/net/event_loop.h"
+#include "server/budget/client_memory.h"
 #include "server/gateway/routes.h"
 #include "server/rpc/call.h"
+#include "server/rpc/held_memory.h"
 #include "server/rpc/method_counters.h"
+#include "server/rpc/router.h"
 
 namespace quorate::server::gateway {
 
@@ -36,6 +39,13 @@ struct CallStart {
   bool timed;                     // whether to record its duration
   Deadline deadline;
   budget::ReservationPtr request_memory{};
+  const rpc::Router* router;
+  const budget::ClientMemory* memory;
+
+  budget::Client client() const {
+    return router->ClientOf(exchange->request().headers.Get("Authorization"),
+                            exchange->connection());
+  }
 };
 
 class HttpCall : public std::enable_shared_from_this<HttpCall> {
@@ -64,10 +74,15 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
 
  protected:
   http::HttpExchange& exchange() const { return *start_.exchange; }
-  const std::shared_ptr<http::HttpExchange>& shared_exchange() const { return start_.exchange; }
+  const CallStart& start() const { return start_; }
   rpc::MethodCounters& counters() const { return *start_.counters; }
   // Whether nothing has ended the call yet.
   bool open() const { return open_; }
+
+  // Whether to convert more of the response now. If not, the exchange's OnDrained follows.
+  bool HasSocketRoom() const;
+  void Write(std::string text);
+  rpc::HeldMemory& held();  // REQUIRES: open()
 
   // Answers in place of the handler, which is told that the call is cancelled.
   void FailNow(const Error& error);
@@ -88,6 +103,8 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
   const std::optional<tls::TlsPeer> tls_;
   net::Timer timer_;
   std::chrono::steady_clock::time_point began_;
+  std::uint64_t written_bytes_ = 0;
+  std::optional<rpc::HeldMemory> held_;
   bool open_ = true;
   std::function<void()> on_cancel_;
   std::atomic<bool> answered_{false};
@@ -110,8 +127,6 @@ class CallHandle : public Interface {
   bool cancelled() const override { return call_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override { call_->OnCancel(std::move(cancelled)); }
   void Hold(const budget::ReservationPtr& memory) override { call_->Hold(memory); }
-  // The message, and JSON with base64 in a buffer that has grown.
-  std::size_t memory_factor() const override { return 3; }
 
  protected:
   const std::shared_ptr<Call> call_;

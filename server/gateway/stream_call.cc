@@ -1,13 +1,15 @@
 #include "server/gateway/stream_call.h"
 
 #include <algorithm>
+#include <list>
 #include <optional>
 #include <utility>
 
 #include "server/gateway/error_response.h"
+#include "server/gateway/json_encoder.h"
 #include "server/gateway/json_values.h"
+#include "server/gateway/string_source.h"
 #include "server/gateway/transcoder.h"
-#include "server/rpc/held_memory.h"
 
 namespace quorate::server::gateway {
 namespace {
@@ -30,7 +32,7 @@ class HttpStream final : public HttpCall {
   std::function<void()> on_drained;
 
   // Any thread.
-  void Send(std::shared_ptr<const std::string> message);
+  void Send(std::shared_ptr<ByteSource> message);
   void Hold(const budget::ReservationPtr& memory);
   void Finish(Status status);
   std::size_t buffered_bytes() const { return waiting_ + unsent_; }
@@ -42,12 +44,10 @@ class HttpStream final : public HttpCall {
     return std::static_pointer_cast<HttpStream>(shared_from_this());
   }
 
-  std::uint64_t sent_bytes() const {
-    return written_ - std::min(written_, exchange().buffered_bytes());
-  }
   void Deliver();
   Result<std::optional<std::string>> NextMessage();
-  void Write(std::string_view message);
+  void Pump();
+  void WriteLine(ByteSource& message);
   void StartAnswer(int status);
   void SendError(const Error& error) override;
   void DropCallbacks() override;
@@ -60,10 +60,12 @@ class HttpStream final : public HttpCall {
   bool half_closed_ = false;
   bool paused_ = false;
   bool started_ = false;                 // the answer
-  std::atomic<std::size_t> waiting_{0};  // bytes of messages that Write has not seen yet
+  std::atomic<std::size_t> waiting_{0};  // bytes of messages that WriteLine has not seen yet
   std::atomic<std::size_t> unsent_{0};   // bytes that the socket has not taken
-  std::size_t written_ = 0;              // to the exchange
-  std::optional<rpc::HeldMemory> held_;
+  std::list<std::shared_ptr<ByteSource>> messages_;
+  std::optional<Status> end_;  // follows the messages
+  // Positions for HeldMemory.
+  std::uint64_t queued_messages_ = 0;
 };
 
 class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
@@ -83,11 +85,17 @@ class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
   }
   void OnDrained(std::function<void()> drained) override { call_->on_drained = std::move(drained); }
   void Send(std::string message) override {
-    call_->Send(std::make_shared<const std::string>(std::move(message)));
+    call_->Send(std::make_shared<StringSource>(std::move(message)));
   }
   void Send(std::shared_ptr<const std::string> message) override {
-    call_->Send(std::move(message));
+    call_->Send(std::make_shared<StringSource>(std::move(message)));
   }
+  void SendPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    if (part->size() == total) return call_->Send(part);
+    rpc::Stream::SendPart(total, part);
+  }
+  // The message, and its line of JSON.
+  std::size_t memory_factor() const override { return 3; }
   void Finish(Status status) override { call_->Finish(std::move(status)); }
   std::size_t buffered_bytes() const override { return call_->buffered_bytes(); }
   void PauseMessages() override { call_->Pause(); }
@@ -97,8 +105,7 @@ class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
 void HttpStream::Open(const rpc::StreamHandler& handler) {
   Begin();
   exchange().OnDrained([self = Self()] {
-    self->unsent_ = self->exchange().buffered_bytes();
-    if (self->held_) self->held_->ReleaseTo(self->sent_bytes());
+    self->Pump();
     if (self->on_drained) self->on_drained();
   });
   handler(std::make_shared<StreamHandle>(Self()));
@@ -172,44 +179,54 @@ void HttpStream::Resume() {
 }
 
 // Send and Finish always post, so that their order is kept whatever threads call them.
-void HttpStream::Send(std::shared_ptr<const std::string> message) {
+void HttpStream::Send(std::shared_ptr<ByteSource> message) {
   if (cancelled()) return;
   waiting_ += message->size();
-  loop().Post([self = Self(), message = std::move(message)] { self->Write(*message); });
+  loop().Post([self = Self(), message = std::move(message)] {
+    if (!self->open() || self->end_) return;
+    self->messages_.push_back(message);
+    self->held().HoldUntil(++self->queued_messages_);
+    self->Pump();
+  });
 }
 
 void HttpStream::Hold(const budget::ReservationPtr& memory) {
   loop().Post([self = Self(), this, memory] {
-    if (!open() || exchange().buffered_bytes() == 0) return;
-    if (!held_) {
-      held_.emplace(
-          loop(), rpc::kStallTimeout, [this] { return sent_bytes(); }, [this] { Self()->Abort(); });
-    }
-    held_->Add(memory, written_);
+    if (open()) held().Add(memory);
   });
 }
 
 void HttpStream::Finish(Status status) {
   if (!ClaimAnswer()) return;
   loop().Post([self = Self(), status = std::move(status)] {
-    if (!self->open()) return;
-    if (!status.ok()) return self->SendError(status.error());
-    self->StartAnswer(200);
-    self->Ended(0);
-    self->exchange().Finish();
+    self->end_ = status;
+    self->Pump();
   });
 }
 
-void HttpStream::Write(std::string_view message) {
-  waiting_ -= message.size();
+void HttpStream::Pump() {
   if (!open()) return;
+  if (HasSocketRoom()) held().ReleaseTo(queued_messages_ - messages_.size());
+  for (; !messages_.empty() && HasSocketRoom(); messages_.pop_front())
+    WriteLine(*messages_.front());
+  unsent_ = exchange().buffered_bytes();
+  if (!end_ || !messages_.empty()) return;
+  if (!end_->ok()) return SendError(end_->error());
+  StartAnswer(200);
+  Ended(0);
+  exchange().Finish();
+}
+
+// A line is written whole, because clients such as etcd3gw parse each HTTP chunk by itself.
+void HttpStream::WriteLine(ByteSource& message) {
   counters().sent.fetch_add(1, std::memory_order_relaxed);
   StartAnswer(200);
-  std::string line =
-      "{\"result\":" + JsonFromMessage(message, *route().type->output_type()) + "}\n";
-  written_ += line.size();
-  exchange().Send(std::move(line));
+  std::string line = "{\"result\":";
+  AppendJson(message, *route().type->output_type(), line);
+  line += "}\n";
+  Write(std::move(line));
   unsent_ = exchange().buffered_bytes();
+  waiting_ -= message.size();
 }
 
 void HttpStream::StartAnswer(int status) {
@@ -231,7 +248,7 @@ void HttpStream::DropCallbacks() {
   on_message = nullptr;
   on_half_close = nullptr;
   on_drained = nullptr;
-  held_.reset();
+  messages_.clear();
 }
 
 }  // namespace

@@ -15,10 +15,8 @@ namespace {
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 
-struct EncodedField {
+struct EncodedField : FieldValue {
   int index;  // of the field in its message's declaration
-  std::uint64_t number;
-  std::string_view text;
 };
 
 void AppendMessage(std::string& out, std::string_view message, const Descriptor& type);
@@ -49,37 +47,18 @@ void AppendNumberText(std::string& out, const FieldDescriptor& field, std::uint6
   }
 }
 
-void AppendValue(std::string& out, const FieldDescriptor& field, const EncodedField& value) {
-  if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
-    AppendMessage(out, value.text, *field.message_type());
-  } else if (field.cpp_type() != FieldDescriptor::CPPTYPE_STRING) {
-    AppendNumberText(out, field, value.number);
-  } else if (IsText(field)) {
-    AppendJsonText(out, value.text);
-  } else {
-    out += '"';
-    out += EncodeBase64(value.text, Base64::kStandard);
-    out += '"';
-  }
-}
-
-bool HasDefault(const FieldDescriptor& field, const EncodedField& value) {
-  return field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE &&
-         field.containing_oneof() == nullptr && value.number == 0 && value.text.empty();
-}
-
 void AppendField(std::string& out, const FieldDescriptor& field,
                  std::span<const EncodedField> values) {
-  if (!field.is_repeated() && HasDefault(field, values.back())) return;
+  if (IsOmitted(field, values.back())) return;
   if (out.back() != '{') out += ',';
   out += '"';
   out += field.name();
   out += "\":";
-  if (!field.is_repeated()) return AppendValue(out, field, values.back());
+  if (!field.is_repeated()) return AppendJsonValue(out, field, values.back());
   char before = '[';
   for (const EncodedField& value : values) {
     out += before;
-    AppendValue(out, field, value);
+    AppendJsonValue(out, field, value);
     before = ',';
   }
   out += ']';
@@ -95,10 +74,10 @@ void AppendMessage(std::string& out, std::string_view message, const Descriptor&
     if (field->is_packable() && reader.is_text()) {
       std::string_view packed = reader.text();
       while (const auto number = fields::TakeVarint(packed)) {
-        all.push_back({field->index(), *number, {}});
+        all.push_back({{*number, {}}, field->index()});
       }
     } else {
-      all.push_back({field->index(), reader.number(), reader.text()});
+      all.push_back({{reader.number(), reader.text()}, field->index()});
     }
   }
   std::stable_sort(all.begin(), all.end(),
@@ -114,6 +93,25 @@ void AppendMessage(std::string& out, std::string_view message, const Descriptor&
 }
 
 }  // namespace
+
+void AppendJsonValue(std::string& out, const FieldDescriptor& field, const FieldValue& value) {
+  if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
+    AppendMessage(out, value.text, *field.message_type());
+  } else if (field.cpp_type() != FieldDescriptor::CPPTYPE_STRING) {
+    AppendNumberText(out, field, value.number);
+  } else if (IsText(field)) {
+    AppendJsonText(out, value.text);
+  } else {
+    out += '"';
+    out += EncodeBase64(value.text, Base64::kStandard);
+    out += '"';
+  }
+}
+
+bool IsOmitted(const FieldDescriptor& field, const FieldValue& value) {
+  return !field.is_repeated() && field.cpp_type() != FieldDescriptor::CPPTYPE_MESSAGE &&
+         field.containing_oneof() == nullptr && value.number == 0 && value.text.empty();
+}
 
 std::string JsonFromMessage(std::string_view message, const Descriptor& type) {
   std::string out;

@@ -20,6 +20,7 @@
 #include <google/protobuf/descriptor.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -33,6 +34,15 @@ Result<std::string> MessageFromJson(std::string_view json, const google::protobu
 
 // REQUIRES: `message` is a valid message of that type.
 std::string JsonFromMessage(std::string_view message, const google::protobuf::Descriptor& type);
+
+// One occurrence of a field in an encoded message.
+struct FieldValue {
+  std::uint64_t number;
+  std::string_view text;
+};
+bool IsOmitted(const google::protobuf::FieldDescriptor& field, const FieldValue& value);
+void AppendJsonValue(std::string& out, const google::protobuf::FieldDescriptor& field,
+                     const FieldValue& value);
 
 // Whether etcd declares this field, whose type is bytes, as a string.
 bool IsText(const google::protobuf::FieldDescriptor& field);

@@ -1,15 +1,17 @@
 #include "server/gateway/unary_call.h"
 
+#include <algorithm>
+#include <list>
+#include <optional>
 #include <utility>
 
 #include "server/gateway/error_response.h"
-#include "server/gateway/large_response.h"
+#include "server/gateway/json_encoder.h"
+#include "server/gateway/string_source.h"
 #include "server/gateway/transcoder.h"
 
 namespace quorate::server::gateway {
 namespace {
-
-constexpr std::size_t kLargeBytes = std::size_t{1} << 20;
 
 class HttpUnary final : public HttpCall {
  public:
@@ -19,65 +21,110 @@ class HttpUnary final : public HttpCall {
   }
 
   std::string& request() { return request_; }
-  void Hold(const budget::ReservationPtr& memory) { memory_ = memory; }  // before the answer
 
-  // Any thread. The JSON is rendered on the connection's loop, since the raft+apply loop has other
-  // work.
-  void Answer(Result<std::string> answer) {
-    if (!ClaimAnswer()) return;
-    loop().Dispatch([self = shared_from_this(), this, answer = std::move(answer)] {
-      if (!open()) return;
-      if (answer.ok()) {
-        Send(*answer);
-      } else {
-        SendError(answer.error());
-      }
+  // These three may be called on any thread. The JSON is rendered on the connection's loop, since
+  // the raft+apply loop has other work.
+  void Hold(const budget::ReservationPtr& memory) {
+    OnLoop([this, memory] {
+      held().Add(memory);
+      is_reserved_ = true;
     });
   }
-
-  void AnswerFrom(const std::shared_ptr<ByteSource>& message) {
-    if (!ClaimAnswer()) return;
-    loop().Dispatch([self = shared_from_this(), this, message] {
-      if (open()) Send(message->ReadAll());
+  void Reply(std::size_t total, std::shared_ptr<ByteSource> part) {
+    replied_bytes_ += part->size();
+    if (replied_bytes_ >= total && !ClaimAnswer()) return;
+    OnLoop([this, total, part = std::move(part)] {
+      if (const Status queued = Queue(total, part); !queued.ok()) SendError(queued.error());
     });
+  }
+  void Fail(Error error) {
+    if (ClaimAnswer()) OnLoop([this, error = std::move(error)] { SendError(error); });
   }
 
  private:
-  void Send(std::string_view message) {
-    const budget::ReservationPtr memory = std::move(memory_);
-    counters().sent.fetch_add(1, std::memory_order_relaxed);
-    http::HttpResponse response =
-        http::HttpResponse::Json(200, JsonFromMessage(message, *route().type->output_type()));
-    response.headers.Set("Grpc-Metadata-Content-Type", "application/grpc");
+  template <typename Task>
+  void OnLoop(Task task) {
+    loop().Post([self = shared_from_this(), this, task = std::move(task)] {
+      if (open()) task();
+    });
+  }
+
+  Status Queue(std::size_t total, const std::shared_ptr<ByteSource>& part) {
+    if (!encoder_) {
+      const auto& type = *route().type->output_type();
+      const bool is_small = part->size() == total && total <= rpc::kSmallReplyBytesMax;
+      if (!is_small && !is_reserved_)
+        held().Add(
+            TRY(rpc::ChargeReply(*start().memory->write_responses, start().client(), total)));
+      counters().sent.fetch_add(1, std::memory_order_relaxed);
+      auto response =
+          http::HttpResponse::Json(200, is_small ? JsonFromMessage(part->ReadAll(), type) : "");
+      response.headers.Set("Grpc-Metadata-Content-Type", "application/grpc");
+      if (is_small) {
+        Ended(0);
+        exchange().Respond(std::move(response));
+        return {};
+      }
+      encoder_.emplace(type, total);
+      exchange().StartResponse(response.status, std::move(response.headers));
+      exchange().OnDrained([self = shared_from_this(), this] { OnLoop([this] { Pump(); }); });
+    }
+    parts_.push_back(part);
+    Pump();
+    return {};
+  }
+
+  void Pump() {
+    while (!parts_.empty() && HasSocketRoom()) {
+      ByteSource& part = *parts_.front();
+      std::string piece(std::min(part.size() - part_offset_, JsonEncoder::kPieceBytes), '\0');
+      part.Read(piece);
+      part_offset_ += piece.size();
+      if (part_offset_ == part.size()) {
+        parts_.pop_front();
+        part_offset_ = 0;
+      }
+      std::string text;
+      encoder_->Add(piece, text);
+      Write(std::move(text));
+    }
+    if (!encoder_->done() || exchange().buffered_bytes() > 0) return;
     Ended(0);
-    if (response.body.size() < kLargeBytes) return exchange().Respond(std::move(response));
-    SendLargeResponse(shared_exchange(), std::move(response), memory);
+    exchange().Finish();
   }
 
   void SendError(const Error& error) override {
     Ended(static_cast<int>(error.code));
+    if (encoder_) return exchange().Abort();  // the status has been sent
     exchange().Respond(ErrorResponse(error));
   }
 
   std::string request_;
-  budget::ReservationPtr memory_;
+  std::atomic<std::size_t> replied_bytes_{0};
+  bool is_reserved_ = false;
+  std::optional<JsonEncoder> encoder_;  // of a large response
+  std::list<std::shared_ptr<ByteSource>> parts_;
+  std::size_t part_offset_ = 0;  // in the first of them
 };
 
 class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
  public:
   using CallHandle::CallHandle;
   ~UnaryHandle() override {
-    call_->Answer(Error{Code::kUnavailable, std::string(rpc::kServerStopping)});
+    call_->Fail(Error{Code::kUnavailable, std::string(rpc::kServerStopping)});
   }
   UnaryHandle(const UnaryHandle&) = delete;
   UnaryHandle& operator=(const UnaryHandle&) = delete;
 
   std::string& request() override { return call_->request(); }
-  void Reply(std::string message) override { call_->Answer(std::move(message)); }
-  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
-    call_->AnswerFrom(message);
+  void Reply(std::string message) override {
+    const auto whole = std::make_shared<StringSource>(std::move(message));
+    call_->Reply(whole->size(), whole);
   }
-  void Fail(Error error) override { call_->Answer(std::move(error)); }
+  void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    call_->Reply(total, part);
+  }
+  void Fail(Error error) override { call_->Fail(std::move(error)); }
 };
 
 }  // namespace

@@ -31,8 +31,7 @@ RangeTask::RangeTask(Store& store, const RangeQuery& query, const ReadView& view
       range_end_(query.range_end),
       query_(query),
       at_(at),
-      // Inside a transaction, the keys that it has yet to change are those of the revision before.
-      pin_(store.Pin(at.ends_revision() ? at.main : Revision{at.main.value - 1})),
+      pin_(std::in_place, store.readers_, PinnedRevision()),
       scan_(store, KeyRange::FromEtcd(key_, range_end_), at,
             query.target == RangeQuery::Target::kValue ? SIZE_MAX : 0) {
   query_.key = key_;
@@ -41,6 +40,11 @@ RangeTask::RangeTask(Store& store, const RangeQuery& query, const ReadView& view
   if (query_.count_only || range_end_.empty() || !NeedsSorting(query_)) return;
   ranking_.emplace(query_.order == RangeQuery::Order::kDescend,
                    query_.limit > 0 ? static_cast<std::size_t>(query_.limit) : SIZE_MAX);
+}
+
+// Inside a transaction, the keys that it has yet to change are those of the revision before.
+Revision RangeTask::PinnedRevision() const {
+  return at_.ends_revision() ? at_.main : Revision{at_.main.value - 1};
 }
 
 Result<bool> RangeTask::Step(ReadBudget& budget) {
@@ -129,7 +133,8 @@ bool RangeTask::Passes(const KeyState& key) const {
 template <typename Visit>
 Result<bool> RangeTask::ScanFiltered(ReadBudget& budget, Visit visit) {
   const auto needs_record = [this](const KeyState& key) {
-    return !key.complete && query_.filters_create() && query_.AdmitsMod(key.stamp.main());
+    return !key.complete && (query_.filters_create() || NeedsExactRows()) &&
+           query_.AdmitsMod(key.stamp.main());
   };
   return scan_.Step(budget, needs_record,
                     [&](const KeyState& key, std::string_view /*value*/) -> Result<bool> {
@@ -158,10 +163,11 @@ bool RangeTask::Fits(const KeyState& key) {
 }
 
 std::size_t RangeTask::MeasureRow(const KeyState& key) {
-  exact_ = exact_ && key.complete;
   const std::size_t value = query_.keys_only ? 0 : key.stamp.value_bytes();
-  return fields::TextSize(EncodedSize(WithoutValue(key)) +
-                          (value == 0 ? 0 : fields::TextSize(value)));
+  const std::size_t bytes =
+      fields::TextSize(EncodedSize(WithoutValue(key)) + (value == 0 ? 0 : fields::TextSize(value)));
+  row_bytes_max_ = std::max(row_bytes_max_, bytes);
+  return bytes;
 }
 
 std::size_t RangeTask::bytes_to_reserve() const {
@@ -178,8 +184,8 @@ Result<bool> RangeTask::ScanIntoRanking(ReadBudget& budget) {
   const bool cuts_first =
       query_.order == RangeQuery::Order::kNone && query_.limit > 0 && !query_.has_filters();
   using Target = RangeQuery::Target;
-  const bool needs_counters = query_.filters_create() || query_.target == Target::kVersion ||
-                              query_.target == Target::kCreate;
+  const bool needs_counters = NeedsExactRows() || query_.filters_create() ||
+                              query_.target == Target::kVersion || query_.target == Target::kCreate;
   const auto needs_record = [&](const KeyState& key) {
     if (!key.complete && needs_counters) return query_.AdmitsMod(key.stamp.main());
     return query_.target == Target::kValue && Passes(key);
@@ -211,7 +217,7 @@ std::int64_t RangeTask::SortNumber(const KeyState& key) const {
   return 0;
 }
 
-Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes) {
+Result<bool> RangeTask::PrepareRows(ReadBudget& budget) {
   CHECK(phase_ == Phase::kMeasured);
   if (ranking_ && answer_.rows > 0 && !TRY(Rank(budget))) return false;
   if (reader_ == nullptr) {
@@ -221,11 +227,16 @@ Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_b
                               .value_bytes_max = query_.keys_only ? 0 : SIZE_MAX,
                               .fills_cache = !query_.keys_only && bytes_ <= kCachedAnswerBytesMax});
   }
+  return true;
+}
+
+Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes) {
+  if (!TRY(PrepareRows(budget))) return false;
   reader_->set_ahead_bytes(ahead_bytes);
   TRY(TakeBatches(budget, out));
-  while (selected_ < answer_.rows || !reader_->empty()) {
+  while (unselected_rows() > 0 || has_listed_rows() || !reader_->empty()) {
     TRY(SelectRows(budget, out));
-    const bool selects_more = selected_ < answer_.rows;
+    const bool selects_more = unselected_rows() > 0 || has_listed_rows();
     if (selects_more && !reader_->full()) return false;  // the budget is spent
     if (reader_->empty()) break;
     // With a pool, a step ends when the reader is full, however fast the threads are.
@@ -243,29 +254,56 @@ Status RangeTask::TakeBatches(ReadBudget& budget, Rope& out) {
 }
 
 // Scanning the index again costs less than to remember the rows, of which there may be millions.
-Status RangeTask::SelectRows(ReadBudget& budget, Rope& out) {
-  const auto has_room = [this] { return selected_ < answer_.rows && !reader_->full(); };
+template <typename Visit>
+Status RangeTask::SelectFromIndex(ReadBudget& budget, Visit take) {
   if (ranking_) {
-    while (has_room() && !budget.spent()) {
-      const KeyEntry& entry = ranking_->entry(static_cast<std::size_t>(selected_));
+    while (unselected_rows() > 0 && !budget.spent()) {
+      const KeyEntry& entry = ranking_->entry(static_cast<std::size_t>(selected_++));
       const std::optional<KeyState> key = store_.index_->StateAt(entry, at_);
       CHECK(key.has_value());
-      SelectRow(*key, budget, out);
+      if (!take(*key)) break;
     }
-  } else if (has_room()) {
+  } else if (unselected_rows() > 0) {
     const bool ended = TRY(ScanFiltered(budget, [&](const KeyState& key) {
-      SelectRow(key, budget, out);
-      if (reader_->full()) scan_.Pause();
-      return selected_ < answer_.rows;
+      if (!take(key)) scan_.Pause();
+      return ++selected_ < answer_.rows;
     }));
-    CHECK(!ended || selected_ == answer_.rows);
+    CHECK(!ended || unselected_rows() == 0);
+  }
+  return {};
+}
+
+Status RangeTask::SelectRows(ReadBudget& budget, Rope& out) {
+  while (has_listed_rows() && !reader_->full() && !budget.spent())
+    reader_->Add(listed_->Pop(), budget);
+  if (!has_listed_rows() && !reader_->full()) {
+    TRY(SelectFromIndex(budget, [&](const KeyState& key) {
+      SelectRow(key, budget, out);
+      return !reader_->full();
+    }));
   }
   reader_->Flush(budget);
   return {};
 }
 
+Result<bool> RangeTask::Detach(ReadBudget& budget) {
+  if (!pin_) return true;
+  if (!TRY(PrepareRows(budget))) return false;
+  if (listed_ == nullptr) listed_ = std::make_unique<RowList>(unselected_rows());
+  TRY(SelectFromIndex(budget, [&](const KeyState& key) {
+    listed_->Push(ListedRow::Of(key));
+    budget.Spend(1);
+    return true;
+  }));
+  // A view has only the committed rows.
+  if (unselected_rows() > 0 || store_.committed_revision() < at_.main) return false;
+  if (has_listed_rows()) reader_->UseView(store_.NewView());
+  ranking_.reset();
+  pin_.reset();
+  return true;
+}
+
 void RangeTask::SelectRow(const KeyState& key, ReadBudget& budget, Rope& out) {
-  ++selected_;
   if (!query_.keys_only || !key.complete || !reader_->empty()) return reader_->Add(key, budget);
   budget.Spend(1);
   budget.SpendOnBytes(key.key().size());

@@ -28,6 +28,7 @@
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/record_reader.h"
 #include "server/mvcc/rope.h"
+#include "server/mvcc/row_list.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::mvcc {
@@ -58,11 +59,22 @@ class RangeTask {
   // (KeyState).
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_to_reserve() const;
-  bool exact() const { return exact_; }  // whether bytes() is exact
+  std::size_t row_bytes_max() const { return row_bytes_max_; }
+  // Makes Measure read the records of such rows. REQUIRES: called before it.
+  void MeasureExactly() { measures_exactly_ = true; }
+  // The rows, the count and the next key. REQUIRES: Measure has returned true.
+  const RangeAnswer& answer() const { return answer_; }
   // Appends the next part of the body, and has about `ahead_bytes` more of it read. Returns true
   // when it is complete. REQUIRES: Measure has returned true, and Write has not.
   Result<bool> Write(ReadBudget& budget, Rope& out,
                      std::size_t ahead_bytes = RecordReader::kAheadBytesDefault);
+
+  bool holds_up_compaction() const { return pin_ && PinnedRevision() < store_.compact_revision(); }
+  // Lists the rows that Write has not selected yet, and then exchanges the pin for a consistent
+  // view of the backend. Returns true when that is done. REQUIRES: as for Write; their steps may
+  // alternate.
+  Result<bool> Detach(ReadBudget& budget);
+  std::size_t detach_bytes() const { return unselected_rows() * RowList::kRowBytes; }
 
  private:
   enum class Phase { kSelect, kCount, kMeasured, kWritten };
@@ -78,6 +90,15 @@ class RangeTask {
   std::int64_t SortNumber(const KeyState& key) const;
   void BeginCount();
   std::size_t MeasureRow(const KeyState& key);
+  Revision PinnedRevision() const;
+  bool NeedsExactRows() const { return measures_exactly_ && phase_ == Phase::kSelect; }
+  std::size_t unselected_rows() const { return static_cast<std::size_t>(answer_.rows - selected_); }
+  bool has_listed_rows() const { return listed_ != nullptr && !listed_->empty(); }
+  // Sorts the rows if they need it, and makes reader_. Returns true when they can be selected.
+  Result<bool> PrepareRows(ReadBudget& budget);
+  // Gives `take` the next rows of the answer, until it returns false or the budget is spent.
+  template <typename Visit>
+  Status SelectFromIndex(ReadBudget& budget, Visit take);
   Status SelectRows(ReadBudget& budget, Rope& out);
   void SelectRow(const KeyState& key, ReadBudget& budget, Rope& out);
   Status TakeBatches(ReadBudget& budget, Rope& out);
@@ -89,19 +110,21 @@ class RangeTask {
   const std::string range_end_;
   RangeQuery query_;  // its texts point at key_ and range_end_
   const RevisionId at_;
-  const ReadPin pin_;
+  std::optional<ReadPin> pin_;  // until it is detached
   RangeScan scan_;
   std::optional<Ranking> ranking_;  // of a sorted range
   std::optional<RangeCount> rest_;  // of the keys at which the scan stopped
   Phase phase_ = Phase::kSelect;
   bool ranked_ = false;
-  bool exact_ = true;           // the index has the counters of every measured row
+  bool measures_exactly_ = false;
   std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
-  std::int64_t selected_ = 0;   // rows that are written, or given to reader_
+  std::int64_t selected_ = 0;   // rows that are written, or given to reader_ or listed_
   std::size_t bytes_ = 0;       // of the body
   std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
+  std::size_t row_bytes_max_ = 0;
   std::size_t sort_bytes_ = 0;
   std::size_t sort_row_bytes_max_ = 0;
+  std::unique_ptr<RowList> listed_;       // by Detach
   std::unique_ptr<RecordReader> reader_;  // while the rows are written
   Rope body_;                             // of Step
   RangeAnswer answer_;

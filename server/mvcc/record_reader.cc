@@ -92,23 +92,30 @@ bool RecordReader::full() const {
 }
 
 void RecordReader::Add(const KeyState& key, ReadBudget& budget) {
-  if (open_ == nullptr) open_ = std::make_shared<Batch>(options_);
-  Batch::Row row{key.stamp.id(), std::nullopt};
-  if (options_.value_bytes_max == 0 && key.complete) {
-    row.record = CachedRecord::Copy(Encode(WithoutValue(key)));
-  } else if (const CachedRecord* cached = store_.cache_.FindStored(row.id);
-             cached != nullptr && !QUORATE_SITE("mvcc.cache_miss")) {
-    row.record = *cached;
+  if (options_.value_bytes_max > 0 || !key.complete) return Add(ListedRow::Of(key), budget);
+  Append(ListedRow::Of(key), CachedRecord::Copy(Encode(WithoutValue(key))), budget);
+}
+
+void RecordReader::Add(const ListedRow& row, ReadBudget& budget) {
+  std::optional<CachedRecord> record;
+  if (const CachedRecord* cached = store_.cache_.FindStored(row.id);
+      cached != nullptr && !QUORATE_SITE("mvcc.cache_miss")) {
+    record = *cached;
   } else if (const auto pending = store_.FindPending(row.id)) {
-    row.record = CachedRecord::Copy(*pending);
+    record = CachedRecord::Copy(*pending);
     budget.SpendOnBytes(pending->size());
   }
-  open_->rows.push_back(std::move(row));
+  Append(row, std::move(record), budget);
+}
 
-  const std::size_t value = key.stamp.value_bytes();
+void RecordReader::Append(const ListedRow& row, std::optional<CachedRecord> record,
+                          ReadBudget& budget) {
+  if (open_ == nullptr) open_ = std::make_shared<Batch>(options_);
+  open_->rows.push_back({row.id, std::move(record)});
+  const std::size_t value = row.value_bytes;
   const std::size_t encoded =
-      kEncodedRowOverhead + key.key().size() + std::min(value, options_.value_bytes_max);
-  open_->stored_bytes += key.key().size() + value;
+      kEncodedRowOverhead + row.key_bytes + std::min(value, options_.value_bytes_max);
+  open_->stored_bytes += row.key_bytes + value;
   open_->encoded_bytes_max += encoded;
   ahead_bytes_ += encoded;
   budget.Spend(budget.has_pool() ? kCacheLookupCost
@@ -141,7 +148,8 @@ bool RecordReader::FindInMemory(Batch& batch, ReadBudget& budget) {
 
 void RecordReader::Start(ReadBudget& budget) {
   const auto is_cached = [](const Batch::Row& row) { return row.record.has_value(); };
-  if (!std::ranges::all_of(open_->rows, is_cached)) open_->source = store_.SourceFor(budget);
+  if (!std::ranges::all_of(open_->rows, is_cached))
+    open_->source = view_ != nullptr ? view_ : store_.SourceFor(budget);
   const std::size_t units = open_->rows.size() * ReadBudget::kRecordCost +
                             open_->stored_bytes / ReadBudget::kBytesPerUnit;
   budget.Start(started_.emplace_back(std::move(open_)), units);

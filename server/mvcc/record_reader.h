@@ -15,12 +15,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "foundation/base/result.h"
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/record.h"
+#include "server/mvcc/row_list.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::mvcc {
@@ -42,6 +45,9 @@ class RecordReader {
   void set_ahead_bytes(std::size_t bytes) { options_.ahead_bytes = bytes; }
   bool full() const;
   void Add(const KeyState& key, ReadBudget& budget);
+  void Add(const ListedRow& row, ReadBudget& budget);
+  // Rows that are added from now on are read from this consistent view, and need no pin.
+  void UseView(std::shared_ptr<const storage::Reader> view) { view_ = std::move(view); }
   void Flush(ReadBudget& budget);
 
   bool empty() const { return open_ == nullptr && started_.empty(); }
@@ -54,11 +60,13 @@ class RecordReader {
  private:
   struct Batch;
 
+  void Append(const ListedRow& row, std::optional<CachedRecord> record, ReadBudget& budget);
   bool FindInMemory(Batch& batch, ReadBudget& budget);
   void Start(ReadBudget& budget);
 
   Store& store_;
   Options options_;
+  std::shared_ptr<const storage::Reader> view_;
   std::shared_ptr<Batch> open_;
   std::vector<std::shared_ptr<Batch>> started_;  // oldest first
   std::size_t ahead_bytes_ = 0;

@@ -18,39 +18,26 @@ FairThreadPool::~FairThreadPool() {
 
 bool FairThreadPool::Run(const std::string& client, std::function<void()> task) {
   const MutexLock lock(mutex_);
-  const auto own = waiting_.find(client);
-  const std::size_t waits = own == waiting_.end() ? 0 : own->second.size();
-  if (waits >= kTasksMax - count_) return false;
+  const Tasks::Key key = std::hash<std::string>()(client);
+  if (waiting_.count(key) >= kTasksMax - waiting_.size()) return false;
   if (!background_.Run([this] { RunNext(); })) return false;
-  if (waits == 0) turns_.push_back(client);
-  waiting_[client].push_back(std::move(task));
-  ++count_;
+  waiting_.Push(key, std::move(task));
   return true;
 }
 
 void FairThreadPool::Stop() {
   background_.Stop();
   // Destroyed without the lock: a task's destructor may call Run.
-  std::map<std::string, Tasks> dropped;
+  Tasks dropped;
   const MutexLock lock(mutex_);
-  dropped.swap(waiting_);
+  std::swap(dropped, waiting_);
 }
 
 void FairThreadPool::RunNext() {
   std::function<void()> task;
   {
     const MutexLock lock(mutex_);
-    const std::string client = std::move(turns_.front());
-    turns_.pop_front();
-    const auto own = waiting_.find(client);
-    task = std::move(own->second.front());
-    own->second.pop_front();
-    --count_;
-    if (own->second.empty()) {
-      waiting_.erase(own);
-    } else {
-      turns_.push_back(client);
-    }
+    task = waiting_.Pop();
   }
   task();
 }

@@ -9,12 +9,11 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 #include <functional>
-#include <map>
 #include <string>
 
 #include "foundation/base/mutex.h"
+#include "server/budget/round_robin.h"
 #include "server/process/background.h"
 
 namespace quorate::server::process {
@@ -29,14 +28,12 @@ class FairThreadPool {
   void Stop();
 
  private:
-  using Tasks = std::deque<std::function<void()>>;
+  using Tasks = budget::RoundRobin<std::function<void()>>;
 
   void RunNext();
 
   Mutex mutex_;
-  std::map<std::string, Tasks> waiting_ QUORATE_GUARDED_BY(mutex_);  // by client; none is empty
-  std::deque<std::string> turns_ QUORATE_GUARDED_BY(mutex_);         // each client in it once
-  std::size_t count_ QUORATE_GUARDED_BY(mutex_) = 0;                 // of all tasks
+  Tasks waiting_ QUORATE_GUARDED_BY(mutex_);
   Background background_;  // runs RunNext once for each task
 };
 

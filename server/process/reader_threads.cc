@@ -52,11 +52,9 @@ ReaderThreads::ReaderThreads(std::size_t cpus) : cpus_(cpus) {
 void ReaderThreads::Submit(Flow flow, std::weak_ptr<mvcc::Job> job, std::size_t units) {
   {
     const MutexLock lock(mutex_);
-    const auto [jobs, is_new] = queued_.try_emplace(flow);
-    if (is_new) turns_.push_back(flow);
     // While the disk hangs, the jobs of cancelled calls must not pile up.
-    while (!jobs->second.empty() && jobs->second.front().job.expired()) jobs->second.pop_front();
-    jobs->second.push_back({std::move(job), units});
+    while (queued_.count(flow) > 0 && queued_.front(flow).job.expired()) queued_.Pop(flow);
+    queued_.Push(flow, {std::move(job), units});
     if (!NeedsThread()) return;
   }
   changed_.notify_one();
@@ -111,18 +109,10 @@ bool ReaderThreads::Begin(pid_t thread) {
       has_standby_ = false;
     } else {
       const Flow flow = *turn;
-      turns_.erase(turn);
-      std::deque<Queued>& jobs = queued_.at(flow);
+      Queued next = queued_.Pop(flow);
       const Clock::time_point now = Clock::now();
-      const auto cost = kComputeTimePerUnit * static_cast<Clock::rep>(jobs.front().units);
-      running_.push_back(
-          {std::move(jobs.front().job), flow, now, now + kComputeTimeMin + cost, thread});
-      jobs.pop_front();
-      if (jobs.empty()) {
-        queued_.erase(flow);
-      } else {
-        turns_.push_back(flow);
-      }
+      const auto cost = kComputeTimePerUnit * static_cast<Clock::rep>(next.units);
+      running_.push_back({std::move(next.job), flow, now, now + kComputeTimeMin + cost, thread});
       return true;
     }
   }
@@ -144,16 +134,15 @@ void ReaderThreads::StandBy() {
   job->probe_at = computes ? Clock::now() + kProbeInterval : Clock::time_point::max();
 }
 
-ReaderThreads::Turn ReaderThreads::NextTurn() const {
-  if (queued_.contains(kApplyFlow)) return std::find(turns_.begin(), turns_.end(), kApplyFlow);
+std::optional<ReaderThreads::Flow> ReaderThreads::NextTurn() const {
+  if (queued_.count(kApplyFlow) > 0) return kApplyFlow;
   const std::size_t threads = cpus_ + kDiskThreads - 1;
-  if (running_.size() >= threads) return turns_.end();
-  auto turn = turns_.begin();
-  for (; turn != turns_.end(); ++turn) {
-    const auto own = std::ranges::count(running_, *turn, &Running::flow);
-    if (std::cmp_less(own, threads - kThreadsForOtherFlows)) break;
+  if (running_.size() >= threads) return std::nullopt;
+  for (const Flow flow : queued_.turns()) {
+    const auto own = std::ranges::count(running_, flow, &Running::flow);
+    if (std::cmp_less(own, threads - kThreadsForOtherFlows)) return flow;
   }
-  return turn;
+  return std::nullopt;
 }
 
 bool ReaderThreads::HasCpuFor(Flow flow) const {
@@ -163,7 +152,7 @@ bool ReaderThreads::HasCpuFor(Flow flow) const {
 
 bool ReaderThreads::NeedsThread() const {
   const auto turn = NextTurn();
-  return turn != turns_.end() && (!has_standby_ || HasCpuFor(*turn));
+  return turn && (!has_standby_ || HasCpuFor(*turn));
 }
 
 }  // namespace quorate::server::process

@@ -15,14 +15,14 @@
 
 #include <chrono>
 #include <cstddef>
-#include <deque>
 #include <list>
 #include <memory>
+#include <optional>
 #include <thread>
-#include <unordered_map>
 #include <vector>
 
 #include "foundation/base/mutex.h"
+#include "server/budget/round_robin.h"
 #include "server/mvcc/reader_pool.h"
 
 namespace quorate::server::process {
@@ -56,23 +56,21 @@ class ReaderThreads final : public mvcc::ReaderPool {
     pid_t thread;
     bool waits_for_disk = false;
   };
-  using Turn = std::deque<Flow>::const_iterator;
 
   void Loop();
   // Waits for a job, and appends it to running_. Returns false after Stop.
   bool Begin(pid_t thread) QUORATE_REQUIRES(mutex_);
   // Waits until a computing job is overdue, or probes one that is.
   void StandBy() QUORATE_REQUIRES(mutex_);
-  // The first flow that may have another thread, or the end of turns_.
-  Turn NextTurn() const QUORATE_REQUIRES(mutex_);
+  // The first flow that may have another thread.
+  std::optional<Flow> NextTurn() const QUORATE_REQUIRES(mutex_);
   bool HasCpuFor(Flow flow) const QUORATE_REQUIRES(mutex_);
   bool NeedsThread() const QUORATE_REQUIRES(mutex_);
 
   const std::size_t cpus_;
   mutable Mutex mutex_;
   Condition changed_;
-  std::unordered_map<Flow, std::deque<Queued>> queued_ QUORATE_GUARDED_BY(mutex_);
-  std::deque<Flow> turns_ QUORATE_GUARDED_BY(mutex_);      // the keys of queued_
+  budget::RoundRobin<Queued> queued_ QUORATE_GUARDED_BY(mutex_);
   std::list<Running> running_ QUORATE_GUARDED_BY(mutex_);  // oldest first
   bool has_standby_ QUORATE_GUARDED_BY(mutex_) = false;    // a thread is in StandBy
   bool stopped_ QUORATE_GUARDED_BY(mutex_) = false;

@@ -8,12 +8,12 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "server/rpc/answer_budget.h"
 #include "server/rpc/send_queue.h"
 
 namespace quorate::server::rpc {
@@ -21,10 +21,15 @@ namespace quorate::server::rpc {
 class Answer {
  public:
   SendQueue queue;
-  AnswerBudget::Share share;  // as long as the answer waits to be read
-  bool reserved = false;      // the handler has reserved its memory, so it needs no share
+  std::uint64_t sent_bytes = 0;
+  std::size_t message_left = 0;      // bytes of the current message that are not queued yet
+  bool message_reserved = false;     // the handler has reserved memory for it; see Call::Hold
+  std::uint64_t reserved_until = 0;  // the bytes before this position are in some reservation
   // The client used an encoding that is not known here, so the error lists the supported ones.
   bool names_encodings = false;
+
+  std::uint64_t end() const { return sent_bytes + queue.bytes(); }
+  std::size_t unreserved_bytes() const { return end() - std::max(sent_bytes, reserved_until); }
 
   // Returns true the first time: the headers must be sent now.
   bool Start() { return !std::exchange(started_, true); }

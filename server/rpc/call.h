@@ -19,9 +19,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "foundation/base/byte_source.h"
-#include "foundation/base/check.h"
 #include "foundation/base/result.h"
 #include "foundation/net/connection.h"
 #include "server/budget/pool.h"
@@ -55,12 +55,9 @@ class Call {
   // on loop(), inside the handler.
   virtual void OnCancel(std::function<void()> cancelled) = 0;
 
-  // Keeps the reservation until the client has read what it is for: the messages that a stream has
-  // sent so far, or the reply that a unary call is about to send. See held_memory.h. Any thread.
+  // Keeps the reservation until the client has read the next message, or the one whose parts are
+  // being sent. See held_memory.h. Any thread.
   virtual void Hold(const budget::ReservationPtr& /*memory*/) {}
-  // The memory that the transport takes for a message, as a multiple of its size. Above 1, it makes
-  // copies even of shared bytes.
-  virtual std::size_t memory_factor() const { return 1; }
 
   // Tells a call that is being measured which user it belongs to.
   virtual void NoteUser(std::string_view /*user*/) const {}
@@ -73,14 +70,11 @@ class UnaryCall : public Call {
   virtual std::string& request() = 0;
 
   virtual void Reply(std::string message) = 0;
-  // The same for a large message. A transport reads it on loop().
-  virtual void ReplyFrom(const std::shared_ptr<ByteSource>& message) { Reply(message->ReadAll()); }
-  // Whether the transport can send a reply whose end does not exist yet.
-  virtual bool accepts_parts() const { return false; }
   // Sends the next part of a reply of `total` bytes. The call ends with the part that completes it,
-  // or with Fail. REQUIRES: accepts_parts(); the parts do not exceed the total.
-  virtual void ReplyPart(std::size_t /*total*/, const std::shared_ptr<ByteSource>& /*part*/) {
-    CHECK(false);
+  // or with Fail. A transport reads the part on loop(), as the client takes it.
+  virtual void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) {
+    parts_ += part->ReadAll();
+    if (parts_.size() == total) Reply(std::move(parts_));
   }
   virtual void Fail(Error error) = 0;
   // Fails a call that has had no effect, so that gRPC's clients repeat it by themselves, even if it
@@ -94,6 +88,9 @@ class UnaryCall : public Call {
       Fail(std::move(answer).error());
     }
   }
+
+ private:
+  std::string parts_;  // of a call without a transport
 };
 
 // Stream: a server-streaming or bidirectional call. A handler must set the callbacks before it
@@ -108,8 +105,14 @@ class Stream : public Call {
   virtual void Send(std::string message) = 0;
   // Sends the same bytes to many streams without copying them for each.
   virtual void Send(std::shared_ptr<const std::string> message) = 0;
-  // The same for a message that the transport reads on loop(), as the client takes it.
-  virtual void SendFrom(const std::shared_ptr<ByteSource>& message) { Send(message->ReadAll()); }
+  // Sends the next part of a message of `total` bytes; see UnaryCall::ReplyPart.
+  virtual void SendPart(std::size_t total, const std::shared_ptr<ByteSource>& part) {
+    parts_ += part->ReadAll();
+    if (parts_.size() == total) Send(std::exchange(parts_, {}));
+  }
+  // The memory that the transport takes for a message, as a multiple of its size. Above 1, it makes
+  // copies even of shared bytes.
+  virtual std::size_t memory_factor() const { return 1; }
   virtual void Finish(Status status) = 0;
 
   // The bytes that Send was given and the socket has not taken yet. A sender should stop at a limit
@@ -120,6 +123,9 @@ class Stream : public Call {
   // thread.
   virtual void PauseMessages() = 0;
   virtual void ResumeMessages() = 0;
+
+ private:
+  std::string parts_;  // of a stream whose transport takes only whole messages
 };
 
 }  // namespace quorate::server::rpc

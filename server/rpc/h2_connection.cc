@@ -14,8 +14,6 @@
 namespace quorate::server::rpc {
 namespace {
 
-// Written to the connection, but not yet taken by the socket.
-constexpr std::size_t kSocketAheadMax = std::size_t{256} << 10;
 constexpr std::size_t kFrameHeaderBytes = 9;
 // A full DATA frame is exactly one TLS record.
 constexpr std::size_t kFramePayloadMax = (std::size_t{16} << 10U) - kFrameHeaderBytes;
@@ -99,7 +97,7 @@ struct H2Callbacks {
     H2Connection& connection = Connection(user);
     connection.SendData(*static_cast<H2Stream*>(source->ptr), frame_header, length);
     // Without a pause, nghttp2 would go on until the client's flow-control window is used up.
-    return connection.transport_->buffered_bytes() < kSocketAheadMax ? 0 : NGHTTP2_ERR_PAUSE;
+    return connection.memory_.HasSocketRoom() ? 0 : NGHTTP2_ERR_PAUSE;
   }
 
   static nghttp2_session_callbacks* Make() {
@@ -118,7 +116,6 @@ struct H2Callbacks {
 
 H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const Router> router,
                            std::shared_ptr<ServerCounters> counters,
-                           std::shared_ptr<AnswerBudget> budget,
                            std::shared_ptr<LoopContext> context,
                            std::shared_ptr<net::Connection> transport, std::function<void()> closed)
     : options_(options),
@@ -127,13 +124,12 @@ H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const R
       context_(std::move(context)),
       transport_(std::move(transport)),
       closed_(std::move(closed)),
-      output_(options_, std::move(budget)),
+      memory_(options_.memory, *transport_),
       keepalive_(options_.keepalive_interval, options_.keepalive_timeout, net::EventLoop::Now()),
       client_pings_(options_.keepalive_min_time, net::EventLoop::Now()),
       resets_(options_.resets_burst, options_.resets_per_second),
       keepalive_timer_(context_->loop),
-      bdp_ping_timer_(context_->loop),
-      output_timer_(context_->loop) {
+      bdp_ping_timer_(context_->loop) {
   static nghttp2_session_callbacks* const callbacks = H2Callbacks::Make();
   nghttp2_option* limits = nullptr;
   nghttp2_option_new(&limits);
@@ -161,7 +157,6 @@ void H2Connection::Begin(std::string_view already_read) {
                           settings.size() - (unlimited ? 1 : 0));
   nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, 0, kConnectionWindow);
   if (keepalive_.enabled()) ArmKeepalive(options_.keepalive_interval);
-  context_->open_calls.Add(this);
   transport_->Start(this);
   if (!already_read.empty()) {
     OnData(already_read);
@@ -199,9 +194,8 @@ void H2Connection::OnClosed(const Error&) {
   failed_ = true;
   keepalive_timer_.Cancel();
   bdp_ping_timer_.Cancel();
-  output_timer_.Cancel();
+  memory_.Close();
   while (!streams_.empty()) CloseStream(*streams_.first());
-  context_->open_calls.Remove(this);
   if (const auto closed = std::exchange(closed_, nullptr)) closed();
 }
 
@@ -216,7 +210,7 @@ void H2Connection::Pump() {
   const auto self = shared_from_this();
   in_session_ = true;
   dirty_ = false;
-  while (!failed_ && transport_->buffered_bytes() < kSocketAheadMax) {
+  while (!failed_ && memory_.HasSocketRoom()) {
     const std::uint8_t* bytes = nullptr;
     const ssize_t size = nghttp2_session_mem_send(session_, &bytes);
     if (size < 0) FailConnection(NGHTTP2_INTERNAL_ERROR, nghttp2_strerror(static_cast<int>(size)));
@@ -228,7 +222,7 @@ void H2Connection::Pump() {
   sent.swap(sent_);
   for (const auto& stream : sent) stream->Sent();
   // Data that was queued during this round, or by the callbacks, is written at the end of the turn.
-  if (dirty_ && transport_->buffered_bytes() < kSocketAheadMax) {
+  if (dirty_ && !failed_ && memory_.HasSocketRoom()) {
     dirty_ = false;
     MarkDirty();
   }
@@ -268,14 +262,12 @@ void H2Connection::OpenStream(std::int32_t id) {
   nghttp2_session_set_stream_user_data(session_, id, stream.get());
   streams_.Add(std::move(stream));
   ++counters_->streams_open;
-  context_->open_calls.CallOpened();
 }
 
 void H2Connection::CloseStream(H2Stream& stream) {
   const std::shared_ptr<H2Stream> self = streams_.Remove(stream);
   nghttp2_session_set_stream_user_data(session_, stream.id(), nullptr);
   --counters_->streams_open;
-  context_->open_calls.CallClosed();
   self->Closed();
 }
 
@@ -430,36 +422,16 @@ ssize_t H2Connection::ReadSource(H2Stream& stream, std::size_t length, std::uint
 void H2Connection::SendData(H2Stream& stream, const std::uint8_t* frame_header,
                             std::size_t length) {
   stream.WriteOut(*transport_, View(frame_header, kFrameHeaderBytes), length);
+  data_bytes_ += length;
 }
 
-void H2Connection::CountOutput(std::size_t added) {
-  if (output_.Count(added)) WatchOutput();
-}
-
-void H2Connection::WatchOutput() {
-  output_timer_.Set(options_.output_patience, [this] {
-    if (failed_) return;
-    const UnreadOutput::Client client = output_.Check();
-    if (client == UnreadOutput::Client::kReads) WatchOutput();
-    if (client == UnreadOutput::Client::kStuck) FailForOutput();
-  });
-}
-
-bool H2Connection::FailedForOutput() {
-  if (!output_.full()) return false;
-  FailForOutput();
-  return true;
-}
-
-void H2Connection::FailForOutput() {
-  FailConnection(NGHTTP2_ENHANCE_YOUR_CALM, "client does not read its answers");
-}
-
-void H2Connection::CountInput(std::size_t added) {
-  input_bytes_ += added;
-  if (static_cast<std::ptrdiff_t>(added) > 0 && input_bytes_ > options_.input_bytes_max) {
-    FailConnection(NGHTTP2_ENHANCE_YOUR_CALM, "too many bytes in incomplete requests");
-  }
+// A stream with an open window only waits for its turn, so the progress of the others counts too.
+HeldMemory::Transfer H2Connection::OutputProgress(H2Stream& stream) const {
+  const std::size_t buffered = transport_->buffered_bytes();
+  const bool has_window = nghttp2_session_get_stream_remote_window_size(session_, stream.id()) > 0;
+  return {
+      .position = stream.answer().sent_bytes + (has_window ? data_bytes_ - buffered : 0),
+      .connection_reads = buffered == 0 && nghttp2_session_get_remote_window_size(session_) > 0};
 }
 
 void H2Connection::NotifyWhenSent(std::shared_ptr<H2Stream> stream) {

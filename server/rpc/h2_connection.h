@@ -1,11 +1,10 @@
 // H2Connection: one HTTP/2 connection: passes bytes between a connection, nghttp2 and its streams.
 //
 // Input is read in pieces of up to 64 KiB and parsed by nghttp2. The output of all streams is
-// written in one go. No more than 256 KiB wait in the socket's queue; the rest stays in the
-// streams, where it can be counted.
+// written in one go. What the socket cannot take yet stays in the streams.
 //
 // It carries out what its parts decide: Keepalive (is the client still there?), PingLimit (does it
-// ping too often?), BdpPing (may this ping wait?) and UnreadOutput (does it read its answers?).
+// ping too often?), BdpPing (may this ping wait?) and ConnectionMemory (may it hold more?).
 //
 // Ownership: the server's table holds it until the transport is closed.
 // Thread: its loop.
@@ -21,8 +20,8 @@
 #include <vector>
 
 #include "foundation/net/connection.h"
-#include "server/rpc/answer_budget.h"
 #include "server/rpc/bdp_ping.h"
+#include "server/rpc/connection_memory.h"
 #include "server/rpc/h2_stream.h"
 #include "server/rpc/keepalive.h"
 #include "server/rpc/loop_context.h"
@@ -30,7 +29,6 @@
 #include "server/rpc/reset_limit.h"
 #include "server/rpc/server.h"
 #include "server/rpc/stream_list.h"
-#include "server/rpc/unread_output.h"
 
 namespace quorate::server::rpc {
 
@@ -38,9 +36,8 @@ class H2Connection final : public net::ConnectionHandler,
                            public std::enable_shared_from_this<H2Connection> {
  public:
   H2Connection(const ServerOptions& options, std::shared_ptr<const Router> router,
-               std::shared_ptr<ServerCounters> counters, std::shared_ptr<AnswerBudget> budget,
-               std::shared_ptr<LoopContext> context, std::shared_ptr<net::Connection> transport,
-               std::function<void()> closed);
+               std::shared_ptr<ServerCounters> counters, std::shared_ptr<LoopContext> context,
+               std::shared_ptr<net::Connection> transport, std::function<void()> closed);
   ~H2Connection() override;
 
   void Begin(std::string_view already_read);
@@ -75,16 +72,10 @@ class H2Connection final : public net::ConnectionHandler,
   void ResetStream(H2Stream& stream, std::uint32_t code);
   void Consume(H2Stream& stream, std::size_t stream_bytes);
   void OpenWindow(H2Stream& stream, std::size_t bytes);
-  // These count bytes in all streams. `added` wraps round when it counts down.
-  void CountOutput(std::size_t added);
-  void CountInput(std::size_t added);
-  // Closes the connection, and returns true, when the queued messages of its streams exceed
-  // answer_bytes_max.
-  bool FailedForOutput();
   void NotifyWhenSent(std::shared_ptr<H2Stream> stream);
 
-  std::size_t UnreservedBytes() const;  // of all its streams
-  const UnreadOutput& output() const { return output_; }
+  HeldMemory::Transfer OutputProgress(H2Stream& stream) const;
+  ConnectionMemory& memory() { return memory_; }
   const ServerOptions& options() const { return options_; }
   const Router& router() const { return *router_; }
   ServerCounters& counters() const { return *counters_; }
@@ -105,8 +96,6 @@ class H2Connection final : public net::ConnectionHandler,
   void SendData(H2Stream& stream, const std::uint8_t* frame_header, std::size_t length);
   void ArmKeepalive(std::chrono::nanoseconds delay);
   void KeepaliveDue();
-  void WatchOutput();
-  void FailForOutput();
   void Submit(H2Stream& stream, const nghttp2_nv* headers, std::size_t count, bool body);
   void FailConnection(std::uint32_t code, std::string_view text);
   void CloseIfDone();
@@ -119,8 +108,8 @@ class H2Connection final : public net::ConnectionHandler,
   std::function<void()> closed_;
   nghttp2_session* session_ = nullptr;
   StreamList<H2Stream> streams_;
-  UnreadOutput output_;
-  std::size_t input_bytes_ = 0;  // in incomplete messages of all streams
+  ConnectionMemory memory_;
+  std::uint64_t data_bytes_ = 0;  // written to the transport
   // Streams whose Sent() must be called after this round of writing.
   std::vector<std::shared_ptr<H2Stream>> sent_;
   bool dirty_ = false;       // nghttp2 may have something to send
@@ -136,7 +125,6 @@ class H2Connection final : public net::ConnectionHandler,
   BdpPing bdp_ping_;
   net::Timer keepalive_timer_;
   net::Timer bdp_ping_timer_;
-  net::Timer output_timer_;  // runs while the client's reading is watched
 };
 
 }  // namespace quorate::server::rpc

@@ -15,6 +15,8 @@ H2Stream::H2Stream(H2Connection& connection, std::int32_t id)
 
 void H2Stream::HeadersDone() {
   if (kind_ != Kind::kPending || cancelled()) return;  // these are the request's trailers
+  if (!AdmitInput(0)) return;
+  Recount();
   const bool grpc = headers_.is_grpc() && connection_->options().serve_grpc;
   if (grpc || !connection_->options().serve_http) {
     DispatchGrpc();
@@ -75,8 +77,12 @@ void H2Stream::DispatchHttp() {
 }
 
 std::size_t H2Stream::Data(std::string_view bytes) {
-  if (cancelled() || answer_.finished() || kind_ == Kind::kPending) return bytes.size();
+  if (cancelled() || answer_.finished() || kind_ == Kind::kPending || !AdmitInput(bytes.size()))
+    return bytes.size();
   if (kind_ == Kind::kHttp) {
+    // The handler reserves the memory of a larger body.
+    request_bytes_ = std::min(request_bytes_ + bytes.size(), kStreamWindowBytes);
+    Recount();
     body_.Add(bytes);
     DeliverBody();
     return 0;
@@ -103,10 +109,7 @@ void H2Stream::DeliverMessages() {
     }
     return !answer_.finished();
   });
-  // A request that has memory of its own does not count towards the limit of the connection.
-  const bool is_reserved =
-      request_memory_ == RequestMemory::kGranted && held_ != nullptr && !request_.has_value();
-  if (connection_ != nullptr && !is_reserved) connection_->CountInput(messages_.TakeGrowth());
+  Recount();
 }
 
 void H2Stream::Deliver(std::string message) {
@@ -127,6 +130,7 @@ void H2Stream::Deliver(std::string message) {
 void H2Stream::HandleRequest() {
   method_served_->counters->received.fetch_add(1, std::memory_order_relaxed);
   request_bytes_ = request_->size();
+  Recount();
   connection_->counters().received_bytes += request_bytes_;
   count_.Start(*method_served_->counters, connection_->options().time_calls);
   method_served_->unary(MakeUnaryHandle(shared_from_this()));
@@ -156,14 +160,12 @@ void H2Stream::Closed() {
   if (connection_ == nullptr) return;  // it was evicted
   deadline_.Drop(*context_);
   messages_.Clear();
-  connection_->CountInput(messages_.TakeGrowth());
   count_.End(static_cast<int>(Code::kCancelled));
-  connection_->CountOutput(0 - answer_.queue.bytes());
+  connection_->memory().Recount(counted_bytes_, 0);
   connection_ = nullptr;
   // True even after an answer: nothing more can be sent.
   state_.Cancel();
   answer_.queue.Clear();
-  answer_.share = {};
   held_.reset();
   const bool unanswered = !state_.answered() || (kind_ == Kind::kHttp && !answer_.finished());
   if (kind_ != Kind::kPending && unanswered) NotifyCancel();
@@ -185,6 +187,7 @@ void H2Stream::NotifyCancel() {
 
 void H2Stream::DeadlinePassed() {
   deadline_.Passed();
+  if (answer_.message_left > 0) return;  // the client enforces it, as for a whole reply
   FailNow(Code::kDeadlineExceeded, "context deadline exceeded");
 }
 
@@ -227,16 +230,10 @@ void H2Stream::DoShared(std::shared_ptr<const std::string> shared) {
   Submit(std::move(action));
 }
 
-void H2Stream::DoSource(std::shared_ptr<ByteSource> message) {
+void H2Stream::DoPart(std::size_t total, std::shared_ptr<ByteSource> part) {
   if (cancelled()) return;
-  state_.AddBuffered(message->size() + kPrefixBytes);
-  DoRun([this, message = std::move(message)] {
-    if (connection_ == nullptr || answer_.finished() || connection_->FailedForOutput()) return;
-    CountMessage(message->size());
-    connection_->CountOutput(answer_.queue.PushPrefix(message->size()));
-    connection_->CountOutput(answer_.queue.Push(message));
-    StartAnswer();
-  });
+  state_.AddBuffered(part->size());
+  DoRun([this, total, part = std::move(part)] { QueuePart(total, part); });
 }
 
 // On another thread, the action is queued for the loop. On the loop, it is applied at once, after
@@ -271,7 +268,6 @@ void H2Stream::Apply(Action action) {
   if (connection_ == nullptr || answer_.finished()) return;
   switch (action.kind) {
     case Action::Kind::kMessage:
-      if (connection_->FailedForOutput()) break;
       Queue(std::move(action.bytes), std::move(action.shared));
       StartAnswer();
       break;
@@ -298,29 +294,21 @@ void H2Stream::Apply(Action action) {
   }
 }
 
-void H2Stream::ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part) {
+void H2Stream::QueuePart(std::size_t total, std::shared_ptr<ByteSource> part) {
   if (connection_ == nullptr || answer_.finished()) return;
-  if (offset == 0) {
-    if (!AdmitReply(total)) return state_.Cancel();  // the handler need not produce the rest
+  answer_.message_reserved = true;  // its source owns the bytes
+  if (answer_.message_left == 0) {
+    if (kind_ == Kind::kUnary && !AdmitReply(total)) return state_.Cancel();
     CountMessage(total);
-    connection_->CountOutput(answer_.queue.PushPrefix(total));
-    // As with a whole reply, the client enforces its deadline from here on.
-    deadline_.Drop(*context_);
+    state_.AddBuffered(answer_.queue.PushPrefix(total));
+    answer_.message_left = total;
   }
-  const bool last = offset + part->size() == total;
-  connection_->CountOutput(answer_.queue.Push(std::move(part)));
-  if (last) return Finish(0, "");
-  // The handler waits for this client, and meanwhile holds up compactions.
-  if (held_ != nullptr) held_->LimitStall(connection_->options().output_patience);
+  answer_.message_left -= answer_.queue.Push(std::move(part));
+  answer_.reserved_until = answer_.end();
+  if (answer_.message_left > 0) return StartAnswer();
+  MessageQueued();
+  if (kind_ == Kind::kUnary) return Finish(0, "");
   StartAnswer();
-}
-
-bool H2Stream::AdmitReply(std::size_t bytes) {
-  const UnreadOutput& output = connection_->output();
-  const Status may =
-      answer_.reserved ? output.CheckSize(bytes) : output.MayAnswer(bytes, answer_.share);
-  if (!may.ok()) Finish(static_cast<int>(may.error().code), may.error().message);
-  return may.ok();
 }
 
 void H2Stream::CountMessage(std::size_t bytes) {
@@ -331,7 +319,8 @@ void H2Stream::CountMessage(std::size_t bytes) {
 void H2Stream::Queue(std::string bytes, std::shared_ptr<const std::string> shared) {
   const bool grpc = kind_ != Kind::kHttp;
   if (grpc) CountMessage(shared != nullptr ? shared->size() : bytes.size());
-  connection_->CountOutput(answer_.queue.Push(std::move(bytes), std::move(shared), grpc));
+  answer_.queue.Push(std::move(bytes), std::move(shared), grpc);
+  MessageQueued();
 }
 
 void H2Stream::Finish(int code, std::string_view text) {
@@ -342,7 +331,7 @@ void H2Stream::Finish(int code, std::string_view text) {
   deadline_.Drop(*context_);
   // grpc-go ignores a status that follows half a message, and reports Internal, which etcd's client
   // does not retry. Only reads are answered in parts, so it is safe to repeat the call.
-  if (kind_ == Kind::kUnary && answer_.started() && code == static_cast<int>(Code::kUnavailable))
+  if (answer_.message_left > 0 && code == static_cast<int>(Code::kUnavailable))
     return connection_->ResetStream(*this, NGHTTP2_REFUSED_STREAM);
   StartAnswer();
 }
@@ -359,10 +348,10 @@ void H2Stream::StartAnswer() {
 
 void H2Stream::WriteOut(net::Connection& out, std::string_view frame_header, std::size_t bytes) {
   answer_.queue.WriteTo(out, bytes, frame_header);
-  sent_bytes_ += bytes;
-  if (held_ != nullptr) held_->ReleaseTo(sent_bytes_);
+  answer_.sent_bytes += bytes;
+  if (held_ != nullptr) held_->ReleaseTo(answer_.sent_bytes);
   state_.RemoveBuffered(bytes);
-  connection_->CountOutput(0 - bytes);
+  Recount();
   if (on.drained && answer_.queue.TakeDrained()) connection_->NotifyWhenSent(shared_from_this());
 }
 

@@ -65,16 +65,13 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
-  void Refuse();  // see UnaryCall::Refuse
-  // Sends the part of a unary call's reply that begins at `offset`. The last part ends the call.
-  void ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part);
+  void Refuse();                             // see UnaryCall::Refuse
   void Hold(budget::ReservationPtr memory);  // see Call::Hold
-  std::size_t UnreservedBytes() const;       // an estimate, for OpenCalls
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);
   void DoShared(std::shared_ptr<const std::string> shared);
-  void DoSource(std::shared_ptr<ByteSource> message);
+  void DoPart(std::size_t total, std::shared_ptr<ByteSource> part);
   void Submit(Action action);
   void DoRun(net::Task run);
   void Apply(Action action);
@@ -134,6 +131,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   // Returns false, and fails the call, if a reply of this size must not be queued.
   bool AdmitReply(std::size_t bytes);
   void CountMessage(std::size_t bytes);
+  void QueuePart(std::size_t total, std::shared_ptr<ByteSource> part);
   void Queue(std::string bytes, std::shared_ptr<const std::string> shared);
   void Finish(int code, std::string_view text);
   void StartAnswer();
@@ -141,11 +139,18 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void ClearCallbacks();
 
   // h2_memory.cc
-  enum class RequestMemory : std::uint8_t { kNone, kWaiting, kGranted };
+  enum class RequestMemory : std::uint8_t { kNone, kWaiting, kGranted, kUnreserved };
+  budget::Client client() const;
+  // Tells the connection what this call holds beside its reservations.
+  void Recount();
+  // Returns false, and ends the call, if it may not take more memory.
+  bool AdmitInput(std::size_t bytes);
+  void MessageQueued();
   void ReserveRequest();
   void ReceiveRequest(budget::ReservationPtr memory);
   HeldMemory& held();
   void Evict();
+  void Discard(std::uint32_t reset_code, Code counted_as);
 
   H2Connection* connection_;
   const std::shared_ptr<net::Connection> transport_;
@@ -166,7 +171,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   CallDeadline deadline_;
   Answer answer_;
   std::size_t request_bytes_ = 0;  // another thread may be changing request_
-  std::uint64_t sent_bytes_ = 0;
+  std::size_t counted_bytes_ = 0;  // by Recount
   RequestMemory request_memory_ = RequestMemory::kNone;
   std::unique_ptr<HeldMemory> held_;  // null for most calls
 };

@@ -1,5 +1,7 @@
 #include "server/rpc/handles.h"
 
+#include "foundation/base/check.h"
+
 namespace quorate::server::rpc {
 namespace {
 
@@ -54,16 +56,11 @@ class UnaryHandle final : public CallHandle<UnaryCall> {
   void Reply(std::string message) override {
     if (stream_->ClaimAnswer()) stream_->Do(Action::Kind::kReply, std::move(message));
   }
-  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
-    ReplyPart(message->size(), message);
-  }
-  bool accepts_parts() const override { return true; }
   void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
-    const std::size_t offset = std::exchange(replied_bytes_, replied_bytes_ + part->size());
+    replied_bytes_ += part->size();
     CHECK(replied_bytes_ <= total);
     if (replied_bytes_ == total && !stream_->ClaimAnswer()) return;
-    stream_->DoRun(
-        [stream = stream_, total, offset, part] { stream->ReplyPart(total, offset, part); });
+    stream_->DoPart(total, part);
   }
   void Fail(Error error) override {
     if (!stream_->ClaimAnswer()) return;
@@ -96,7 +93,9 @@ class StreamHandle final : public CallHandle<Stream> {
   void Send(std::shared_ptr<const std::string> message) override {
     stream_->DoShared(std::move(message));
   }
-  void SendFrom(const std::shared_ptr<ByteSource>& message) override { stream_->DoSource(message); }
+  void SendPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    stream_->DoPart(total, part);
+  }
   void Finish(Status status) override {
     if (!stream_->ClaimAnswer()) return;
     if (status.ok()) {

@@ -6,8 +6,18 @@ namespace quorate::server::rpc {
 namespace {
 
 constexpr int kChecksPerStall = 5;
+constexpr std::uint64_t kEndUnknown = UINT64_MAX;
+// An incomplete response may hold a snapshot of the database, and so disk space.
+constexpr auto kIncompleteStallMax = std::chrono::minutes(10);
 
 }  // namespace
+
+Result<budget::ReservationPtr> ChargeReply(budget::Pool& pool, budget::Client client,
+                                           std::size_t bytes) {
+  if (!pool.IsCrowdedByFlow(client.flow)) return pool.Charge(client, bytes);
+  return Error{Code::kResourceExhausted,
+               "the request was applied, but too many earlier responses are still unread"};
+}
 
 HeldMemory::HeldMemory(net::EventLoop& loop, std::chrono::milliseconds stall_timeout,
                        Progress progress, std::function<void()> evict)
@@ -16,9 +26,14 @@ HeldMemory::HeldMemory(net::EventLoop& loop, std::chrono::milliseconds stall_tim
       evict_(std::move(evict)),
       timer_(loop) {}
 
-void HeldMemory::Add(budget::ReservationPtr reservation, std::uint64_t until) {
-  held_.emplace_back(until, std::move(reservation));
+void HeldMemory::Add(budget::ReservationPtr reservation) {
+  held_.emplace_back(kEndUnknown, std::move(reservation));
   if (!timer_.active()) ScheduleCheck();
+}
+
+void HeldMemory::HoldUntil(std::uint64_t sent_bytes) {
+  for (auto held = held_.rbegin(); held != held_.rend() && held->first == kEndUnknown; ++held)
+    held->first = sent_bytes;
 }
 
 void HeldMemory::ReleaseTo(std::uint64_t sent_bytes) {
@@ -31,12 +46,17 @@ void HeldMemory::ScheduleCheck() {
 
 void HeldMemory::Check() {
   if (held_.empty()) return;
-  const std::optional<std::uint64_t> before = std::exchange(last_progress_, progress_());
+  const std::optional<Transfer> before = std::exchange(last_progress_, progress_());
   stalled_ += stall_timeout_ / kChecksPerStall;
-  if (!last_progress_ || last_progress_ != before) stalled_ = {};
-  const auto is_wanted = [](const auto& held) { return held.second->wanted(); };
+  if (!last_progress_ || !before || last_progress_->position != before->position) stalled_ = {};
+  const auto is_wanted = [this](const auto& held) {
+    using enum budget::Reservation::WantedBy;
+    return held.second->wanted_by() >=
+           (last_progress_->connection_reads ? kOwnConnection : kOthers);
+  };
   const bool in_the_way = stalled_ >= stall_timeout_ && std::ranges::any_of(held_, is_wanted);
-  if (!in_the_way && stalled_ < stall_max_) return ScheduleCheck();
+  const bool abandoned = stalled_ >= kIncompleteStallMax && held_.back().first == kEndUnknown;
+  if (!in_the_way && !abandoned) return ScheduleCheck();
   const std::function<void()> evict =
       evict_;  // NOLINT(performance-unnecessary-copy-initialization): it destroys evict_
   evict();

@@ -6,11 +6,12 @@
 
 #include <chrono>
 #include <cstdint>
-#include <deque>
 #include <functional>
+#include <list>
 #include <optional>
 #include <utility>
 
+#include "foundation/base/result.h"
 #include "foundation/net/event_loop.h"
 #include "server/budget/pool.h"
 
@@ -18,21 +19,29 @@ namespace quorate::server::rpc {
 
 inline constexpr std::chrono::milliseconds kStallTimeout{5000};
 
+// A larger reply whose handler has reserved nothing, such as that to a write, needs ChargeReply.
+inline constexpr std::size_t kSmallReplyBytesMax = std::size_t{64} << 10U;
+Result<budget::ReservationPtr> ChargeReply(budget::Pool& pool, budget::Client client,
+                                           std::size_t bytes);
+
 class HeldMemory {
  public:
-  // A number that changes when the client sends or reads; nullopt: nothing waits for the client.
-  using Progress = std::function<std::optional<std::uint64_t>()>;
+  struct Transfer {
+    std::uint64_t position = 0;  // changes when the client sends or reads
+    // If it reads nothing at all, its other calls gain nothing from the end of this one.
+    bool connection_reads = true;
+  };
+  // nullopt: nothing waits for the client.
+  using Progress = std::function<std::optional<Transfer>()>;
 
   // `evict` may destroy this object.
   HeldMemory(net::EventLoop& loop, std::chrono::milliseconds stall_timeout, Progress progress,
              std::function<void()> evict);
 
-  // Keeps the reservation until the call has sent so many bytes. REQUIRES: `until` does not
-  // descend.
-  void Add(budget::ReservationPtr reservation, std::uint64_t until = UINT64_MAX);
+  void Add(budget::ReservationPtr reservation);
+  // What was added since the last call is released when the call has sent so many bytes.
+  void HoldUntil(std::uint64_t sent_bytes);
   void ReleaseTo(std::uint64_t sent_bytes);
-  // Ends the call after a stall of this length even if nothing waits.
-  void LimitStall(std::chrono::milliseconds stall_max) { stall_max_ = stall_max; }
 
  private:
   void Check();
@@ -41,11 +50,10 @@ class HeldMemory {
   const std::chrono::milliseconds stall_timeout_;
   const Progress progress_;
   const std::function<void()> evict_;
-  std::deque<std::pair<std::uint64_t, budget::ReservationPtr>> held_;
-  std::optional<std::uint64_t> last_progress_;
+  std::list<std::pair<std::uint64_t, budget::ReservationPtr>> held_;
+  std::optional<Transfer> last_progress_;
   // Counted in checks, so that a loop that was held up does not blame the client.
   std::chrono::milliseconds stalled_{0};
-  std::chrono::milliseconds stall_max_ = std::chrono::milliseconds::max();
   net::Timer timer_;
 };
 

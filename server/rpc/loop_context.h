@@ -20,7 +20,6 @@
 #include "foundation/base/result.h"
 #include "foundation/base/wake_batch.h"
 #include "foundation/net/event_loop.h"
-#include "server/rpc/open_calls.h"
 
 namespace quorate::server::rpc {
 
@@ -47,10 +46,8 @@ struct Action {
 
 class LoopContext final : public Wakeable, public std::enable_shared_from_this<LoopContext> {
  public:
-  LoopContext(net::EventLoop& event_loop, std::shared_ptr<OpenCalls::Totals> totals)
-      : loop(event_loop),
-        open_calls(event_loop, std::move(totals)),
-        timer_(std::make_unique<net::Timer>(event_loop)) {}
+  explicit LoopContext(net::EventLoop& event_loop)
+      : loop(event_loop), timer_(std::make_unique<net::Timer>(event_loop)) {}
 
   void Push(Action action);
   void Wake() override;
@@ -65,13 +62,9 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   DeadlineKey AddDeadline(std::chrono::steady_clock::time_point when, H2Stream* stream);
   void RemoveDeadline(const DeadlineKey& key) { deadlines_.erase(key); }
   // Must be called before the loop is destroyed.
-  void Shut() {
-    timer_.reset();
-    open_calls.Stop();
-  }
+  void Shut() { timer_.reset(); }
 
   net::EventLoop& loop;
-  OpenCalls open_calls;
   std::atomic<bool> shedding{false};  // see Server::SetShedding; any thread
 
  private:

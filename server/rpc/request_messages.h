@@ -54,7 +54,7 @@ class RequestMessages {
     }
     delivering_ = false;
     held_.erase(0, std::exchange(taken_, 0));
-    if (held_.empty() && held_.capacity() > kStreamWindowBytes) held_.shrink_to_fit();
+    if (held_.empty() && held_.capacity() > kKeptBytesMax) held_.shrink_to_fit();
   }
 
   void Pause() { paused_ = true; }
@@ -64,8 +64,7 @@ class RequestMessages {
 
   // How many bytes the client may send again, since the last call.
   std::size_t TakeFreed() { return paused_ ? 0 : std::exchange(unfreed_, 0); }
-  // How many more bytes are held than at the last call; wraps around when there are fewer.
-  std::size_t TakeGrowth() { return held_.size() - std::exchange(counted_, held_.size()); }
+  std::size_t memory_bytes() const { return held_.capacity(); }
   // The size of the message that has begun to arrive, with its prefix; 0 if that is not known.
   std::size_t announced_bytes() const {
     return held_.size() < kPrefixBytes ? 0 : LengthAt(held_) + kPrefixBytes;
@@ -76,13 +75,14 @@ class RequestMessages {
   void Clear();
 
  private:
+  static constexpr std::size_t kKeptBytesMax = 1024;  // of an empty buffer
+
   std::optional<Result<std::string>> Next();
   Error Refuse(Error error);
 
   const std::size_t bytes_max_;
   std::string held_;         // messages with their prefixes, the last one incomplete
   std::size_t taken_ = 0;    // so much of held_ was given out by the running Deliver
-  std::size_t counted_ = 0;  // the size of held_ at the last TakeGrowth
   std::size_t unfreed_ = 0;  // bytes that arrived since the last TakeFreed
   bool gzip_ = false;        // the client may send compressed messages
   bool paused_ = false;

@@ -47,6 +47,15 @@ class Router {
   // Refuses plaintext HTTP requests that name another host; see rpc/host_list.h.
   void AllowHosts(std::set<std::string, std::less<>> hosts) { hosts_.emplace(std::move(hosts)); }
 
+  // Lets a transport find the user of a request that it has not read yet. "": none.
+  using FindUser =
+      std::function<std::string(std::string_view token, const std::optional<tls::TlsPeer>& tls)>;
+  void IdentifyUsers(FindUser find_user) { find_user_ = std::move(find_user); }
+  budget::Client ClientOf(std::string_view token, const net::Connection& connection) const {
+    return budget::MakeClient(find_user_ ? find_user_(token, connection.tls()) : "",
+                              connection.remote_address());
+  }
+
   struct Method {
     UnaryHandler unary;  // exactly one of the two handlers is set
     StreamHandler streaming;
@@ -68,6 +77,7 @@ class Router {
   std::set<std::string, std::less<>> services_;
   std::map<std::string, HttpHandler, std::less<>> http_;
   std::set<std::string, std::less<>> origins_;
+  FindUser find_user_;
   std::optional<HostList> hosts_;  // nullopt: any host
 };
 

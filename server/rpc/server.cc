@@ -80,7 +80,6 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
       : options(server_options),
         router(std::move(server_router)),
         counters(std::make_shared<ServerCounters>()),
-        budget(std::make_shared<AnswerBudget>(options.answers_bytes_max)),
         http(options.http, [this](std::shared_ptr<http::HttpExchange> exchange) {
           router->ServeHttp(std::move(exchange));
         }) {}
@@ -88,7 +87,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   std::shared_ptr<LoopContext> ContextOf(net::EventLoop& loop) {
     MutexLock lock(mutex);
     std::shared_ptr<LoopContext>& context = contexts[&loop];
-    if (context == nullptr) context = std::make_shared<LoopContext>(loop, open_calls);
+    if (context == nullptr) context = std::make_shared<LoopContext>(loop);
     context->shedding = shedding.load();
     return context;
   }
@@ -134,11 +133,12 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
       return;
     }
     const void* key = connection.get();
-    auto session = std::make_shared<H2Connection>(
-        options, router, counters, budget, ContextOf(connection->loop()), connection,
-        [weak = weak_from_this(), key] {
-          if (const std::shared_ptr<Impl> impl = weak.lock()) impl->Forget(key);
-        });
+    auto session =
+        std::make_shared<H2Connection>(options, router, counters, ContextOf(connection->loop()),
+                                       connection, [weak = weak_from_this(), key] {
+                                         if (const std::shared_ptr<Impl> impl = weak.lock())
+                                           impl->Forget(key);
+                                       });
     {
       MutexLock lock(mutex);
       if (draining) {
@@ -177,9 +177,6 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   const ServerOptions options;
   const std::shared_ptr<const Router> router;
   const std::shared_ptr<ServerCounters> counters;
-  const std::shared_ptr<AnswerBudget> budget;
-  const std::shared_ptr<OpenCalls::Totals> open_calls =
-      std::make_shared<OpenCalls::Totals>(options.open_call_bytes_max);
   Mutex mutex;
   Condition emptied;
   std::unordered_map<net::EventLoop*, std::shared_ptr<LoopContext>> contexts

@@ -21,6 +21,7 @@
 #include "foundation/base/result.h"
 #include "foundation/http/http_server.h"
 #include "foundation/net/connection.h"
+#include "server/budget/client_memory.h"
 #include "server/rpc/held_memory.h"
 #include "server/rpc/request_headers.h"
 #include "server/rpc/router.h"
@@ -40,23 +41,9 @@ struct ServerOptions {
   std::chrono::milliseconds keepalive_timeout = std::chrono::seconds(20);
   // How long a new connection may take to send its first bytes, with TLS after the handshake.
   std::chrono::milliseconds preface_timeout = std::chrono::seconds(10);
-  // Limit for answers queued on one connection. Above it, the connection is closed if the client
-  // takes no byte for output_patience, and a further answer is refused if the queue would then
-  // exceed answer_bytes_max.
-  std::size_t output_bytes_max = 256 << 20;
-  std::chrono::milliseconds output_patience = std::chrono::seconds(30);
   // Limit for one answer, as in etcd. A larger one is refused with ResourceExhausted.
   std::size_t answer_bytes_max = 0x7fffffff;
-  // Limit for the answers queued on all connections together. Counted are answers of 64 KiB and
-  // more, and those on a connection that has 1 MiB queued. An answer above the limit is refused
-  // with ResourceExhausted, and connections whose clients take no byte for output_patience are
-  // closed.
-  std::size_t answers_bytes_max = std::size_t{4} << 30;
-  // Limit for incomplete request messages on one connection; above it the connection is closed.
-  std::size_t input_bytes_max = 64 << 20;
-  std::size_t open_call_bytes_max = SIZE_MAX;  // of all connections; see OpenCalls
-  // Large requests reserve their memory here before they are received. Null: none waits.
-  std::shared_ptr<budget::Pool> request_pool;
+  budget::ClientMemory memory;
   std::chrono::milliseconds stall_timeout = kStallTimeout;  // see HeldMemory
   // Limits for cancelled calls (reset_limit.h): a bucket of this size, and its refill per second.
   std::uint64_t resets_burst = 10000;

@@ -22,6 +22,7 @@
 #include "server/storage/memory_backend.h"
 #include "server/storage/rocks_backend.h"
 #include "server/watch/hub.h"
+#include "tests/server/apply/read_whole.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/prng.h"
 
@@ -149,7 +150,7 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
     for (std::size_t i = keys.size() - 8000; i < keys.size(); ++i) {
       etcdserverpb::RangeRequest get;
       get.set_key(keys[i]);
-      CHECK(member.applier_->reads().Range(get, Term{2}).ok());
+      CHECK(ReadWhole(member.applier_->reads(), get, Term{2}).ok());
     }
   }
   std::shuffle(keys.begin(), keys.end(), random);
@@ -158,7 +159,7 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
     for (const std::string& key : keys) {
       etcdserverpb::RangeRequest get;
       get.set_key(key);
-      CHECK(member.applier_->reads().Range(get, Term{2}).ok());
+      CHECK(ReadWhole(member.applier_->reads(), get, Term{2}).ok());
     }
   }
   {
@@ -168,7 +169,7 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
       list.set_key(keys[i]);
       list.set_limit(500);
       list.set_range_end("/registry/pods/ns-" + keys[i].substr(18, 3) + "0");
-      CHECK(member.applier_->reads().Range(list, Term{2}).ok());
+      CHECK(ReadWhole(member.applier_->reads(), list, Term{2}).ok());
     }
   }
   {

@@ -2,6 +2,7 @@
 
 #include "foundation/base/check.h"
 #include "server/apply/check.h"
+#include "tests/server/apply/read_whole.h"
 
 namespace quorate::test {
 
@@ -42,7 +43,7 @@ Result<Response> LocalMember::Propose(RequestField field, const std::string& mes
 
 Result<etcdserverpb::RangeResponse> LocalMember::Range(const etcdserverpb::RangeRequest& request) {
   TRY(server::apply::CheckRange(request));
-  const std::string bytes = TRY(applier_->reads().Range(request, Term{2}));
+  const std::string bytes = TRY(ReadWhole(applier_->reads(), request, Term{2}));
   etcdserverpb::RangeResponse response;
   CHECK(response.ParseFromString(bytes));
   CHECK(response.SerializeAsString() == bytes);
@@ -67,7 +68,7 @@ Result<etcdserverpb::TxnResponse> LocalMember::Txn(const etcdserverpb::TxnReques
   if (!server::apply::IsReadOnly(request)) {
     return Propose<etcdserverpb::TxnResponse>(RequestField::kTxn, request.SerializeAsString());
   }
-  const std::string bytes = TRY(applier_->reads().Txn(request, Term{2}));
+  const std::string bytes = TRY(ReadWhole(applier_->reads(), request, Term{2}));
   etcdserverpb::TxnResponse response;
   CHECK(response.ParseFromString(bytes));
   CHECK(response.SerializeAsString() == bytes);

@@ -12,6 +12,7 @@
 #include "server/snapshot/export.h"
 #include "server/snapshot/import.h"
 #include "server/wal/reader.h"
+#include "tests/server/apply/read_whole.h"
 #include "tests/sim/disk.h"
 
 namespace quorate::backup {
@@ -103,7 +104,7 @@ class InProcessClient final : public etcdclient::Client {
       status.set_raftappliedindex(member_.applier().position().index.value);
     } else if (path == etcdclient::kRange.path) {
       const auto& asked = dynamic_cast<const etcdserverpb::RangeRequest&>(request);
-      response.ParseFromString(TRY(member_.applier().reads().Range(asked, Term{kTermOfTest})));
+      response.ParseFromString(TRY(ReadWhole(member_.applier().reads(), asked, Term{kTermOfTest})));
     } else if (path == etcdclient::kHashKv.path) {
       const auto& asked = dynamic_cast<const etcdserverpb::HashKVRequest&>(request);
       auto& answer = dynamic_cast<etcdserverpb::HashKVResponse&>(response);
@@ -219,7 +220,7 @@ std::string InProcessMember::Content() {
   etcdserverpb::RangeRequest request;
   request.set_key(kAllKeys);
   request.set_range_end(kAllKeys);
-  const auto bytes = applier_->reads().Range(request, Term{kTermOfTest});
+  const auto bytes = ReadWhole(applier_->reads(), request, Term{kTermOfTest});
   EXPECT_TRUE(bytes.ok()) << bytes.error().message;
   etcdserverpb::RangeResponse response;
   EXPECT_TRUE(response.ParseFromString(*bytes));

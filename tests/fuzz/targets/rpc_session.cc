@@ -112,8 +112,7 @@ ServerOptions MakeOptions() {
   ServerOptions options;
   options.message_bytes_max = 4096;
   options.concurrent_streams_max = 16;
-  options.output_bytes_max = 1 << 16;
-  options.input_bytes_max = 1 << 16;
+  options.memory.open_calls->Resize(1 << 16);
   options.resets_burst = 8;
   options.resets_per_second = 1;
   options.http.header_bytes_max = 8192;

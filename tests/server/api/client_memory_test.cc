@@ -15,7 +15,7 @@ class SlowWatcher final : public ClientStream {
   SlowWatcher() : ClientStream("/etcdserverpb.Watch/Watch") {}
   void OnDrained(std::function<void()> drained) override { on_drained = std::move(drained); }
   void Hold(const budget::ReservationPtr& memory) override { held_.push_back(memory); }
-  void SendFrom(const std::shared_ptr<ByteSource>& message) override {
+  void SendPart(std::size_t /*total*/, const std::shared_ptr<ByteSource>& message) override {
     held_.push_back(message);
     Send(message->ReadAll());
   }
@@ -47,7 +47,6 @@ class ClientMemoryTest : public testing::Test {
   void TearDown() override {
     for (const auto& watcher : watchers_) watcher->on_cancel();
     member_.node.Run();
-    member_.context.blocked_reads.Clear();
   }
 
   std::shared_ptr<TestCall> Put(const std::string& key, std::size_t bytes) const {
@@ -56,16 +55,31 @@ class ClientMemoryTest : public testing::Test {
     put.set_value(std::string(bytes, 'v'));
     return CallMethod(member_.router, "/etcdserverpb.KV/Put", put.SerializeAsString());
   }
-  void Fill(int megabytes) const {
-    for (int i = 0; i < 2 * megabytes; ++i) Put("k" + std::to_string(i), 500'000);
+  void Fill(std::size_t megabytes, std::size_t value_bytes = 500'000) const {
+    for (std::size_t i = 0; i < megabytes * 1'000'000 / value_bytes; ++i)
+      Put("k" + std::to_string(i), value_bytes);
+  }
+  void DeleteAndCompact(const std::string& key, const std::string& end) {
+    etcdserverpb::DeleteRangeRequest deletion;
+    deletion.set_key(key);
+    deletion.set_range_end(end);
+    ASSERT_EQ(member_.Call("/etcdserverpb.KV/DeleteRange", deletion), "ok");
+    etcdserverpb::CompactionRequest compaction;
+    compaction.set_revision(member_.context.store->revision().value);
+    ASSERT_EQ(member_.Call("/etcdserverpb.KV/Compact", compaction), "ok");
+    member_.environment.RunLater();
+    member_.node.Run();
+    Put("x", 0);  // this node compacts after each entry
   }
   std::shared_ptr<TestCall> Range(const std::string& key, const std::string& end,
-                                  bool in_parts = true) {
+                                  const std::string& address = "10.0.0.7:1",
+                                  bool by_value = false) {
     etcdserverpb::RangeRequest request;
     request.set_key(key);
     request.set_range_end(end);
+    if (by_value) request.set_sort_target(etcdserverpb::RangeRequest::VALUE);
     auto call = CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
-    if (in_parts) call->parts.emplace();
+    call->address = address;
     call->stalled = true;
     member_.node.Run();
     return call;
@@ -101,32 +115,29 @@ class ClientMemoryTest : public testing::Test {
 };
 
 TEST_F(ClientMemoryTest, LargeWritesWaitWhileSmallOnesPassAndCancelledOnesAreNotProposed) {
-  auto in_flight = memory_.large_writes->TryReserve(0, SIZE_MAX);
+  auto in_flight = Exhaust(*memory_.large_writes);
   const auto cancelled = Put("a", 100'000);
   const auto large = Put("b", 100'000);
   EXPECT_TRUE(Put("c", 100)->reply);
   EXPECT_FALSE(large->reply || large->refusal);
   cancelled->Cancel();
-  in_flight.reset();
+  in_flight.clear();
   EXPECT_TRUE(large->reply);
   EXPECT_EQ(member_.node.log.size(), 2U);
 }
 
-TEST_F(ClientMemoryTest, WritesAreRefusedOnlyWhenTheWaitingOnesFillAnEighthOfTheMemory) {
-  const auto in_flight = memory_.small_writes->TryReserve(0, SIZE_MAX);
-  int waiting = 0;
-  while (waiting < 1000 && !Put("a", 60'000)->refusal) ++waiting;
-  EXPECT_NEAR(waiting, 136, 2);
-}
-
-TEST_F(ClientMemoryTest, FourListsRunAtThePaceOfTheirClientsAndAGetPassesTheOthers) {
-  Fill(6);
-  std::vector<std::shared_ptr<TestCall>> lists(6);
+TEST_F(ClientMemoryTest, ListsRunAtThePaceOfTheirClientAndItsOtherConnectionsPassThem) {
+  Fill(6, 50'000);
+  std::vector<std::shared_ptr<TestCall>> lists(20);
   for (auto& list : lists) list = Range("k", "l");
-  EXPECT_EQ(std::ranges::count_if(lists, [](const auto& list) { return !list->unread.empty(); }),
-            4);
-  EXPECT_LT(lists[0]->parts->size(), 2'000'000U);
+  std::size_t written = 0;
+  for (const auto& list : lists) written += list->parts.size();
+  EXPECT_GT(written, 0U);
+  EXPECT_LT(written, memory_.large_reads->usage().reserved_bytes);
   EXPECT_TRUE(Range("k1", "")->reply);
+  const auto bystander = Range("k", "l", "10.0.0.7:2");
+  ReadToEnd(*bystander);
+  EXPECT_TRUE(bystander->reply);
   Put("k1", 0);
   for (const auto& list : lists) {
     ReadToEnd(*list);
@@ -138,7 +149,7 @@ TEST_F(ClientMemoryTest, FourListsRunAtThePaceOfTheirClientsAndAGetPassesTheOthe
 
 TEST_F(ClientMemoryTest, ARangeThatIsSortedByValueWaitsForTheMemoryOfItsValues) {
   Fill(1);
-  auto other_sort = memory_.sorts->TryReserve(0, SIZE_MAX);
+  auto other_sort = Exhaust(*memory_.sorts);
   etcdserverpb::RangeRequest request;
   request.set_key("k");
   request.set_range_end("l");
@@ -148,7 +159,7 @@ TEST_F(ClientMemoryTest, ARangeThatIsSortedByValueWaitsForTheMemoryOfItsValues) 
       CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
   member_.node.Run();
   EXPECT_FALSE(call->reply || call->refusal);
-  other_sort.reset();
+  other_sort.clear();
   member_.node.Run();
   EXPECT_TRUE(call->reply);
   EXPECT_EQ(memory_.sorts->usage().reserved_bytes, 0U);
@@ -175,12 +186,52 @@ TEST_F(ClientMemoryTest, AWaitingListReleasesTheStoreWhenItIsCancelledOrASnapsho
   EXPECT_TRUE(member_.context.store->idle());
 }
 
-TEST_F(ClientMemoryTest, OnlyAResponseThatCanNeverFitIsRefused) {
+TEST_F(ClientMemoryTest, OnlyASortThatCanNeverFitIsRefused) {
   Fill(34);
-  EXPECT_EQ(Range("k", "l", /*in_parts=*/false)->refusal.value().code, Code::kResourceExhausted);
-  const auto in_parts = Range("k", "l");
-  ReadToEnd(*in_parts);
-  EXPECT_TRUE(in_parts->reply);
+  EXPECT_EQ(Range("k", "l", "10.0.0.7:1", /*by_value=*/true)->refusal.value().code,
+            Code::kResourceExhausted);
+  const auto list = Range("k", "l");
+  ReadToEnd(*list);
+  EXPECT_TRUE(list->reply);
+}
+
+TEST_F(ClientMemoryTest, ASlowListDoesNotHoldUpACompaction) {
+  Fill(6, 50'000);
+  const auto fast = Range("k", "l");
+  ReadToEnd(*fast);
+  const auto slow = Range("k", "l");
+  DeleteAndCompact("k", "l");
+  EXPECT_LT(member_.context.store->history_bytes(), 50'000U);
+  ReadToEnd(*slow);
+  EXPECT_TRUE(slow->reply.value() == fast->reply.value());
+  EXPECT_TRUE(member_.context.store->idle());
+}
+
+TEST_F(ClientMemoryTest, AListThatWaitsForMemoryStartsAgainAfterACompaction) {
+  Fill(2);
+  auto others = Exhaust(*memory_.large_reads);
+  const auto list = Range("k", "l");
+  DeleteAndCompact("k0", "");
+  EXPECT_LT(member_.context.store->history_bytes(), 1'600'000U);
+  others.clear();
+  member_.node.Run();
+  ReadToEnd(*list);
+  etcdserverpb::RangeResponse response;
+  ASSERT_TRUE(response.ParseFromString(list->reply.value()));
+  EXPECT_EQ(response.kvs_size(), 3);
+  EXPECT_EQ(response.header().revision(), member_.context.store->revision().value);
+}
+
+TEST_F(ClientMemoryTest, ASlowReaderOfASortedListDoesNotHoldUpOtherSorts) {
+  Fill(6, 50'000);
+  const auto slow = Range("k", "l", "10.0.0.7:1", /*by_value=*/true);
+  const auto fast = Range("k", "l", "10.0.0.8:1", /*by_value=*/true);
+  member_.environment.RunLater();
+  member_.node.Run();
+  ReadToEnd(*fast);
+  ASSERT_TRUE(fast->reply);
+  ReadToEnd(*slow);
+  EXPECT_TRUE(slow->reply == fast->reply);
 }
 
 // Each stream queued 4 MiB of copies, so 200 of them got a member with 512 MiB killed.
@@ -205,11 +256,11 @@ TEST_F(ClientMemoryTest, ALargeEventIsReservedOnceForAllStreams) {
 }
 
 TEST_F(ClientMemoryTest, ALargeEventWaitsForMemory) {
-  auto others = memory_.watch_events->TryReserve(0, SIZE_MAX);
+  auto others = Exhaust(*memory_.watch_events);
   SlowWatcher& watcher = Watch("a");
   for (const std::size_t bytes : {10U, 500'000U, 10U}) Put("a", bytes);
   EXPECT_EQ(ReadToEnd(watcher), 1);
-  others.reset();
+  others.clear();
   member_.node.Run();
   EXPECT_EQ(ReadToEnd(watcher), 3);
   EXPECT_EQ(memory_.watch_events->usage().reserved_bytes, 0U);

@@ -53,6 +53,9 @@ class PeerKeepAliveTest : public testing::Test {
   WaitingNode node_;
   LaterEnvironment environment_;
   State context_;
+  reads::ReadQueue read_queue_{{.reader_pool = nullptr,
+                                .clock = &clock_,
+                                .post = [this](auto task) { node_.Post(std::move(task)); }}};
   std::optional<Result<std::string>> answer_;
 };
 
@@ -176,6 +179,7 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
   KeepAliveStreamTest() {
     context_.store = store_.get();
     context_.clock = &clock_;
+    context_.read_queue = &read_queue_;
     RegisterLease(router_, context_, leader_watch_);
   }
   // The handlers hold the stream, so they are dropped here, as a real stream does when it closes.

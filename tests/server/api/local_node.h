@@ -14,6 +14,7 @@
 #include "server/api/context.h"
 #include "server/apply/applier.h"
 #include "server/node/node.h"
+#include "server/reads/read_queue.h"
 #include "server/storage/memory_backend.h"
 #include "server/watch/hub.h"
 #include "tests/sim/clock.h"
@@ -46,6 +47,16 @@ class LocalNode final : public node::Node, public apply::Waiters {
     state.tokens = &tokens;
     state.random = &random_;
     state.clock = &clock_;
+    if (!read_queue_) {
+      read_queue_.emplace(reads::ReadQueue::Parts{.reader_pool = nullptr,
+                                                  .clock = &clock_,
+                                                  .post = std::bind_front(&LocalNode::Post, this),
+                                                  .after = [&state](auto delay, auto task) {
+                                                    state.environment->After(delay,
+                                                                             std::move(task));
+                                                  }});
+    }
+    state.read_queue = &*read_queue_;
   }
   // Runs the posted tasks, including those that they post.
   void Run() {
@@ -62,7 +73,10 @@ class LocalNode final : public node::Node, public apply::Waiters {
     return true;
   }
   // Drops the posted tasks, as a node that stops does.
-  void Stop() { posted_.clear(); }
+  void Stop() {
+    read_queue_->Stop();
+    posted_.clear();
+  }
   sim::Clock& clock() { return clock_; }
   const watch::Hub& hub() const { return hub_; }
   void SetClusterVersion(membership::Version version) { cluster_.SetVersion(version, batch_); }
@@ -138,6 +152,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   std::deque<std::function<void()>> posted_;
   std::uint64_t index_ = 0;
   std::uint64_t requests_ = 0;
+  std::optional<reads::ReadQueue> read_queue_;
 };
 
 }  // namespace quorate::server::api

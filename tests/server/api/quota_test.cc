@@ -91,9 +91,9 @@ TEST_F(PrefixQuotaTest, ANestedTransactionCountsAllItsPuts) {
 
 TEST_F(PrefixQuotaTest, WritesInFlightCount) {
   Set(R"({"default":10000})");
-  auto blocker = state_.memory.small_writes->TryReserve(0, SIZE_MAX);
+  auto blocker = Exhaust(*state_.memory.small_writes);
   for (int i = 0; i < 10; ++i) EXPECT_EQ(Put("/a/" + std::to_string(i), 4000), "no answer");
-  blocker.reset();
+  blocker.clear();
   Wait(1);
   EXPECT_EQ(state_.store->meter()->Of("/a/").keys, 2U);
   EXPECT_EQ(state_.quotas.counts().refused, 8U);

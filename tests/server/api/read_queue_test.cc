@@ -1,5 +1,5 @@
 // Long reads share the loop with each other and with writes.
-#include "server/api/read_queue.h"
+#include "server/reads/read_queue.h"
 
 #include <google/protobuf/text_format.h>
 
@@ -35,12 +35,12 @@ class ReadQueueTest : public testing::Test {
   }
   // Starts a range of 5 MB that may be answered in parts, and takes its first step.
   std::shared_ptr<TestCall> StartLargeRange() {
+    member_.context.memory.SetLimit(256U << 20U);
     for (int i = 0; i < 6000; ++i) Put("k" + std::to_string(i), std::string(900, 'v'));
     etcdserverpb::RangeRequest request;
     request.set_key("k");
     request.set_range_end("l");
     auto call = CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
-    call->parts.emplace();
     member_.node.RunOne();
     return call;
   }
@@ -54,13 +54,12 @@ TEST_F(ReadQueueTest, ATurnRunsOneSliceHoweverManyReadsWaitAndTheReadsTakeTurns)
   std::vector<std::size_t> spent(50);
   std::size_t total = 0;
   for (std::size_t& mine : spent) {
-    ReadQueue::Run(member_.context, budget::kServerFlow,
-                   [&mine, &total](const State&, mvcc::ReadBudget& budget) {
-                     mine += budget.left();
-                     total += budget.left();
-                     budget.Spend(budget.left());
-                     return mine > 3 * kSlice;
-                   });
+    member_.context.read_queue->Run(budget::kServerFlow, [&mine, &total](mvcc::ReadBudget& budget) {
+      mine += budget.left();
+      total += budget.left();
+      budget.Spend(budget.left());
+      return mine > 3 * kSlice;
+    });
   }
   EXPECT_EQ(std::exchange(total, 0), 50 * kFirstSlice);
   while (member_.node.RunOne()) {
@@ -74,7 +73,7 @@ TEST_F(ReadQueueTest, AFlowWithManyReadsGetsNoMoreOfTheLoopThanAFlowWithOne) {
   std::vector<int> steps(2);
   for (int i = 0; i < 50; ++i) {
     const budget::Flow flow = i == 0 ? 0 : 1;
-    ReadQueue::Run(member_.context, flow, [&steps, flow](const State&, mvcc::ReadBudget& budget) {
+    member_.context.read_queue->Run(flow, [&steps, flow](mvcc::ReadBudget& budget) {
       budget.Spend(budget.left());
       ++steps[flow];
       return false;
@@ -86,10 +85,9 @@ TEST_F(ReadQueueTest, AFlowWithManyReadsGetsNoMoreOfTheLoopThanAFlowWithOne) {
 }
 
 TEST_F(ReadQueueTest, ATurnEndsAfterOneStepThatIsSlow) {
-  sim::Clock clock;
-  member_.context.clock = &clock;
+  sim::Clock& clock = member_.node.clock();
   int steps = 0;
-  ReadQueue::Run(member_.context, budget::kServerFlow, [&](const State&, mvcc::ReadBudget& budget) {
+  member_.context.read_queue->Run(budget::kServerFlow, [&](mvcc::ReadBudget& budget) {
     clock.Advance(std::chrono::milliseconds(1));
     budget.Spend(budget.left());
     return ++steps == 10;
@@ -129,7 +127,7 @@ TEST_F(ReadQueueTest, ACancelledTransactionEndsAndReleasesTheStore) {
 
 TEST_F(ReadQueueTest, AMemberThatStopsCompletesAResponseThatHasBegunToLeave) {
   const auto call = StartLargeRange();
-  while (call->parts->empty()) ASSERT_TRUE(member_.node.RunOne());
+  while (call->parts.empty()) ASSERT_TRUE(member_.node.RunOne());
   ASSERT_FALSE(call->reply);
   member_.node.Stop();
   etcdserverpb::RangeResponse response;
@@ -142,17 +140,17 @@ TEST_F(ReadQueueTest, AMemberThatStopsDropsAResponseThatHasNotBegunToLeave) {
   const auto call = StartLargeRange();
   EXPECT_FALSE(member_.context.store->idle());
   member_.node.Stop();
-  EXPECT_TRUE(call->parts->empty());
+  EXPECT_TRUE(call->parts.empty());
   EXPECT_TRUE(member_.context.store->idle());
 }
 
 TEST_F(ReadQueueTest, ACancelledResponseSendsNoFurtherPart) {
   const auto call = StartLargeRange();
-  while (call->parts->empty()) ASSERT_TRUE(member_.node.RunOne());
-  const std::size_t sent = call->parts->size();
+  while (call->parts.empty()) ASSERT_TRUE(member_.node.RunOne());
+  const std::size_t sent = call->parts.size();
   call->Cancel();
   member_.node.Run();
-  EXPECT_EQ(call->parts->size(), sent);
+  EXPECT_EQ(call->parts.size(), sent);
   EXPECT_TRUE(member_.context.store->idle());
 }
 

@@ -31,7 +31,7 @@ class TestCall final : public rpc::UnaryCall {
   }
   bool has_metadata(std::string_view name) const override { return metadata_.contains(name); }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
-  const std::string& remote_address() const override { return address_; }
+  const std::string& remote_address() const override { return address; }
   const std::optional<tls::TlsPeer>& tls() const override { return tls_peer; }
   net::EventLoop& loop() const override {
     if (event_loop == nullptr) std::abort();
@@ -44,11 +44,10 @@ class TestCall final : public rpc::UnaryCall {
     reply = std::move(message);
     on_cancel = nullptr;
   }
-  bool accepts_parts() const override { return parts.has_value(); }
   void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
     if (stalled) unread.push_back(part);
-    parts->append(part->ReadAll());
-    if (parts->size() == total) Reply(*parts);
+    parts.append(part->ReadAll());
+    if (parts.size() == total) Reply(parts);
   }
   void Hold(const budget::ReservationPtr& memory) override {
     if (stalled) held = memory;
@@ -63,10 +62,11 @@ class TestCall final : public rpc::UnaryCall {
     if (const auto cancelled = std::exchange(on_cancel, nullptr)) cancelled();
   }
 
+  std::string address = "10.0.0.7:41022";
   std::optional<tls::TlsPeer> tls_peer;
   net::EventLoop* event_loop = nullptr;  // most handlers need none
   std::optional<std::string> reply;
-  std::optional<std::string> parts;  // set it to accept a reply in parts
+  std::string parts;  // of the reply so far
   // A stalled client keeps the parts and their memory, until the test drops them.
   bool stalled = false;
   std::vector<std::shared_ptr<ByteSource>> unread;
@@ -78,9 +78,13 @@ class TestCall final : public rpc::UnaryCall {
   const std::string path_;
   std::string request_;
   const Metadata metadata_;
-  const std::string address_ = "10.0.0.7:41022";
   bool cancelled_ = false;
 };
+
+// Makes every other request for this pool wait.
+inline std::vector<budget::ReservationPtr> Exhaust(budget::Pool& pool) {
+  return {pool.Charge({}, pool.capacity() / 2), pool.Charge({}, pool.capacity() / 2)};
+}
 
 // Passes the call to the method that is registered for the path.
 inline std::shared_ptr<TestCall> CallMethod(const rpc::Router& router, const std::string& path,

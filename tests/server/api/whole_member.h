@@ -47,6 +47,8 @@ class WholeMember {
     RegisterLock(router, context);
   }
 
+  ~WholeMember() { node.Stop(); }
+
   // "ok", the text of the error, or "no answer".
   std::string Call(const std::string& path, const google::protobuf::Message& request,
                    const std::string& token = "") {

@@ -30,13 +30,14 @@ TEST(MemberBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
   EXPECT_EQ(CacheMebibytes(UINT64_MAX, std::nullopt), kBudgetMebibyte);
 }
 
-TEST(MemberBudgetTest, AllSharesTogetherLeaveAQuarterOfTheLimit) {
+TEST(MemberBudgetTest, AllSharesTogetherAreLessThanTheLimit) {
   for (std::uint64_t limit = 64 * kBudgetMebibyte; limit < UINT32_MAX; limit *= 2) {
     const MemberBudget budget = MakeMemberBudget(0, limit, 1024);
     std::uint64_t bytes = budget.block_cache_bytes + budget.record_cache_bytes +
-                          (6 * budget.write_buffer_bytes) + (2 * budget.log_bytes);
+                          (6 * budget.write_buffer_bytes) + budget.log_bytes;
     for (const auto& [name, pool] : budget.clients.pools()) bytes += pool->capacity();
-    EXPECT_LE(bytes, limit / 4 * 3);
+    EXPECT_LE(bytes, limit / 10 * 9);
+    EXPECT_LT(bytes + budget.log_bytes, limit) << "while a snapshot is sent";
     EXPECT_GE(budget.write_buffer_bytes, kBudgetMebibyte);  // the database refuses less
   }
 }

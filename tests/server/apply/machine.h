@@ -12,6 +12,7 @@
 #include "server/apply/applier.h"
 #include "server/apply/request.h"
 #include "server/storage/memory_backend.h"
+#include "tests/server/apply/read_whole.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/prng.h"
 
@@ -86,7 +87,7 @@ class Machine : public Waiters {
     request.set_key(std::string(1, '\0'));
     request.set_range_end(std::string(1, '\0'));
     etcdserverpb::RangeResponse response;
-    EXPECT_TRUE(response.ParseFromString(*applier_->reads().Range(request, Term{2})));
+    EXPECT_TRUE(response.ParseFromString(*ReadWhole(applier_->reads(), request, Term{2})));
     std::string text;
     for (const auto& kv : response.kvs()) {
       text += (text.empty() ? "" : " ") + kv.key() + "=" + kv.value();

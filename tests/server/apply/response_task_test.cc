@@ -6,6 +6,7 @@
 #include "server/apply/txn.h"
 #include "server/mvcc/write_txn.h"
 #include "tests/server/apply/machine.h"
+#include "tests/server/apply/read_whole.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -30,25 +31,26 @@ class LargeResponseTest : public testing::Test {
   // Reads a range as the KV service does.
   static std::string ReadInSteps(const Reads& reads, const etcdserverpb::RangeRequest& request) {
     const auto task = reads.StartRange(request, Term{2}).value();
-    task->AllowPieces();
     for (bool done = false; !done;) {
       mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
-      done = task->Step(budget).value();
+      done = task->Advance(budget).value() == ResponseTask::Next::kSendLast;
     }
     return !task->is_flat() ? task->TakePart()->ReadAll() : task->Take();
   }
 
   using Parts = std::vector<std::string>;
-  // Takes each part as soon as it is ready. `task` is the response, or steps it.
-  template <typename Task>
-  static Result<Parts> ReadInParts(Task& task, ResponseTask& response) {
-    response.AllowParts();
+  // Takes each part as soon as it is ready.
+  static Result<Parts> ReadInParts(
+      ResponseTask& response, const std::function<void()>& after_part = [] {}) {
     Parts parts;
     std::size_t bytes = 0;
     for (bool done = false; !done;) {
       mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
-      done = TRY(task.Step(budget));
-      if (!done && !response.part_ready()) continue;
+      const ResponseTask::Next next = TRY(response.Advance(budget));
+      if (next == ResponseTask::Next::kReserveWindow) response.WriteInParts(1U << 20U);
+      done = next == ResponseTask::Next::kSendLast;
+      if (!done && next != ResponseTask::Next::kSendPart) continue;
+      after_part();
       bytes += parts.emplace_back(response.TakePart()->ReadAll()).size();
       if (!done || parts.size() > 1) {
         EXPECT_EQ(bytes <=> response.size(),
@@ -59,7 +61,7 @@ class LargeResponseTest : public testing::Test {
   }
   static Result<Parts> ReadInParts(const Reads& reads, const etcdserverpb::RangeRequest& request) {
     const auto task = TRY(reads.StartRange(request, Term{2}));
-    return ReadInParts(*task, *task);
+    return ReadInParts(*task);
   }
   static std::string Joined(const Parts& parts) {
     std::string whole;
@@ -85,7 +87,7 @@ class LargeResponseTest : public testing::Test {
     const Result<Parts> parts = ReadInParts(reads, request);
     ASSERT_TRUE(parts.ok()) << parts.error().message;
     EXPECT_GT(parts->size(), 10U);
-    EXPECT_TRUE(Joined(*parts) == reads.Range(request, Term{2}).value());
+    EXPECT_TRUE(Joined(*parts) == ReadWhole(reads, request, Term{2}).value());
   }
   void PutLeased(const std::string& key) {
     const auto grant = Parse<etcdserverpb::LeaseGrantRequest>("ID: 5 TTL: 60");
@@ -106,7 +108,8 @@ TEST_F(LargeResponseTest, PiecesGiveTheSameBytes) {
        {"", "limit: 10", "limit: 550", "sort_target: MOD sort_order: DESCEND",
         "sort_target: VALUE sort_order: ASCEND limit: 550"}) {
     const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l' " + options);
-    EXPECT_TRUE(ReadInSteps(reads, request) == reads.Range(request, Term{2}).value()) << options;
+    EXPECT_TRUE(ReadInSteps(reads, request) == ReadWhole(reads, request, Term{2}).value())
+        << options;
   }
 }
 
@@ -128,7 +131,7 @@ TEST_F(LargeResponseTest, PartsOfARangeGiveTheSameBytes) {
     const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l' " + options);
     const Parts parts = ReadInParts(reads, request).value();
     EXPECT_GT(parts.size(), 10U) << options;
-    EXPECT_TRUE(Joined(parts) == reads.Range(request, Term{2}).value()) << options;
+    EXPECT_TRUE(Joined(parts) == ReadWhole(reads, request, Term{2}).value()) << options;
   }
 }
 
@@ -139,10 +142,9 @@ TEST_F(LargeResponseTest, PartsOfSmallRecordsGiveTheSameBytes) {
   const Reads& reads = machine_.applier().reads();
   const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l'");
   const auto task = reads.StartRange(request, Term{2}).value();
-  task->AllowPieces();
-  const Parts parts = ReadInParts(*task, *task).value();
+  const Parts parts = ReadInParts(*task).value();
   EXPECT_GT(parts.size(), 2U);
-  EXPECT_TRUE(Joined(parts) == reads.Range(request, Term{2}).value());
+  EXPECT_TRUE(Joined(parts) == ReadWhole(reads, request, Term{2}).value());
 }
 
 TEST_F(LargeResponseTest, PartsOfATxnGiveTheSameBytes) {
@@ -152,19 +154,58 @@ TEST_F(LargeResponseTest, PartsOfATxnGiveTheSameBytes) {
   const std::string none = "success { request_range { key: 'x' range_end: 'y' } }";
   const auto request = Parse<etcdserverpb::TxnRequest>(keys + all + keys + all + none);
   const auto task = reads.StartTxn(request, Term{2});
-  const Parts parts = ReadInParts(*task, task->response()).value();
+  const Parts parts = ReadInParts(*task).value();
   EXPECT_GT(parts.size(), 20U);
-  EXPECT_TRUE(Joined(parts) == reads.Txn(request, Term{2}).value());
+  EXPECT_TRUE(Joined(parts) == ReadWhole(reads, request, Term{2}).value());
 }
 
 // The index keeps no counters for the revision before a change of the lease.
-TEST_F(LargeResponseTest, AResponseOfUncertainSizeIsWrittenWhole) {
+TEST_F(LargeResponseTest, RowsWhoseCountersTheIndexLacksAreMeasuredExactly) {
   PutLeased("k1");
   const Reads& reads = machine_.applier().reads();
-  const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l' revision: 601");
-  const Parts parts = ReadInParts(reads, request).value();
-  ASSERT_EQ(parts.size(), 1U);
-  EXPECT_TRUE(parts[0] == reads.Range(request, Term{2}).value());
+  for (const std::string options :
+       {"", "limit: 550", "sort_target: MOD sort_order: ASCEND limit: 550"}) {
+    const auto request =
+        Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l' revision: 601 " + options);
+    const Parts parts = ReadInParts(reads, request).value();
+    EXPECT_GT(parts.size(), 10U) << options;
+    EXPECT_TRUE(Joined(parts) == ReadWhole(reads, request, Term{2}).value()) << options;
+  }
+}
+
+TEST_F(LargeResponseTest, ADetachedResponseOutlivesTheCompactionOfAllItsRows) {
+  ASSERT_TRUE(machine_.applier().Commit().ok());
+  const auto store = OpenWithoutLeases();  // its cache is empty
+  const Reads reads(*store, {});
+  std::string text;
+  for (const std::string options :
+       {"", "keys_only: true", "limit: 7", "count_only: true", "min_create_revision: 300",
+        "sort_target: VALUE sort_order: DESCEND", "sort_order: DESCEND limit: 200"})
+    text += "success { request_range { key: 'k' range_end: 'l' " + options + " } }";
+  const auto request = Parse<etcdserverpb::TxnRequest>(text);
+  const std::string expected = ReadWhole(reads, request, Term{2}).value();
+  const auto task = reads.StartTxn(request, Term{2});
+  const auto commit = [&] {
+    CommitBatch();
+    store->Committed();
+  };
+  mvcc::WriteTxn deletion(*store);
+  deletion.DeleteRange("k", "l");
+  deletion.End();
+  mvcc::WriteTxn put(*store);
+  put.Put("x", "", LeaseId{});
+  ASSERT_TRUE(store->Compact(put.End()).ok());
+  commit();
+  int parts = 0;
+  const auto detach_and_compact = [&] {
+    // The first steps leave it half detached.
+    mvcc::ReadBudget budget(++parts < 5 ? 100 : mvcc::ReadBudget::kUnlimited);
+    EXPECT_EQ(task->Detach(budget).value(), parts >= 5);
+    for (; store->compaction_due(); commit()) EXPECT_TRUE(store->CompactStep(1000).ok());
+    EXPECT_EQ(store->key_count(), parts < 5 ? 601 : 1);
+  };
+  EXPECT_TRUE(Joined(ReadInParts(*task, detach_and_compact).value()) == expected);
+  EXPECT_TRUE(store->idle());
 }
 
 // The index dropped a lease that did not exist, so the first large response after a start was

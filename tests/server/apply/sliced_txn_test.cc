@@ -6,6 +6,7 @@
 
 #include "foundation/base/bytes.h"
 #include "tests/server/apply/machine.h"
+#include "tests/server/apply/read_whole.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -208,7 +209,7 @@ TEST_F(SlicedTxnTest, ResponsesAreThoseOfTheModelWhateverHappensWhileTheyAreRead
   TxnModel model;
   std::map<std::uint64_t, std::string> expected;
   std::vector<Outcome> finished;
-  std::unique_ptr<ReadTxnTask> read;
+  std::unique_ptr<ResponseTask> read;
   std::string expected_read;
   for (int step = 0; step < 3000; ++step) {
     const TxnRequest request = DrawTxn(0, false);
@@ -232,8 +233,8 @@ TEST_F(SlicedTxnTest, ResponsesAreThoseOfTheModelWhateverHappensWhileTheyAreRead
       read = applier.reads().StartTxn(read_only, Term{2});
     }
     mvcc::ReadBudget budget(static_cast<std::size_t>(1 + Draw(30)));
-    if (*read->Step(budget)) {
-      ASSERT_EQ(std::exchange(read, nullptr)->response().Take(), expected_read) << step;
+    if (*read->Advance(budget) == ResponseTask::Next::kSendLast) {
+      ASSERT_EQ(std::exchange(read, nullptr)->Take(), expected_read) << step;
     }
   }
   while (applier.responses_due()) ASSERT_TRUE(applier.ContinueResponses(finished).ok());
@@ -319,12 +320,14 @@ TEST_F(SlicedTxnTest, AnOversizedReadIsRefusedInOneSliceWithItsWholeSize) {
     request.add_success()->mutable_request_range()->set_key("k");
     request.mutable_success()->rbegin()->mutable_request_range()->set_range_end("l");
   };
-  const std::size_t empty = machine_.applier().reads().Txn(request, Term{2})->size();
+  const std::size_t empty = ReadWhole(machine_.applier().reads(), request, Term{2})->size();
   add_range();
-  const std::size_t each = machine_.applier().reads().Txn(request, Term{2})->size() - empty;
+  const std::size_t each = ReadWhole(machine_.applier().reads(), request, Term{2})->size() - empty;
   while (request.success_size() < 128) add_range();
   mvcc::ReadBudget budget(mvcc::ReadBudget::kSlice);
-  EXPECT_EQ(machine_.applier().reads().StartTxn(request, Term{2})->Step(budget).error(),
+  const auto task = machine_.applier().reads().StartTxn(request, Term{2});
+  ASSERT_EQ(*task->Advance(budget), ResponseTask::Next::kReserveSort);
+  EXPECT_EQ(task->Advance(budget).error(),
             mvcc::AnswerTooLarge(empty + 128 * each, mvcc::kAnswerBytesMax));
 }
 

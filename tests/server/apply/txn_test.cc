@@ -3,6 +3,7 @@
 #include <google/protobuf/text_format.h>
 
 #include "tests/server/apply/machine.h"
+#include "tests/server/apply/read_whole.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -146,7 +147,7 @@ TEST_F(TxnTest, ATransactionThatOnlyReadsMovesNothing) {
   etcdserverpb::TxnRequest request;
   request.add_success()->mutable_request_range()->set_key("b");
   etcdserverpb::TxnResponse outside;
-  ASSERT_TRUE(outside.ParseFromString(*machine_.applier().reads().Txn(request, Term{2})));
+  ASSERT_TRUE(outside.ParseFromString(*ReadWhole(machine_.applier().reads(), request, Term{2})));
   EXPECT_EQ(outside.responses(0).response_range().kvs(0).value(), "2");
 }
 

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "proto/rpc.pb.h"
+#include "server/gateway/string_source.h"
 #include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
 #include "tests/support/wait.h"
 
 namespace quorate::server::gateway {
@@ -139,6 +141,36 @@ TEST_F(GatewayTest, AResponseMayExceedTheConnectionsBufferLimit) {
   const HttpResponse response = Ask("/v3/kv/range", "{}");
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(response.body.size(), std::string(R"({"kvs":[{"value":""}]})").size() + (16 << 20));
+}
+
+TEST_F(GatewayTest, AResponseIsConvertedOnlyAsFastAsItsClientReads) {
+  etcdserverpb::RangeResponse row;
+  row.add_kvs()->set_value(std::string(1 << 20, 'v'));
+  const auto bytes = std::make_shared<const std::string>(row.SerializeAsString());
+  router_->Unary("/etcdserverpb.KV/Range", [&](const std::shared_ptr<rpc::UnaryCall>& call) {
+    for (int i = 0; i < 100; ++i)
+      call->ReplyPart(100 * bytes->size(), std::make_shared<StringSource>(bytes));
+  });
+  Serve();
+  {
+    const rpc::RawClient client(*harness_);
+    client.Send("POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}");
+    ASSERT_NE(client.ReadUntil(R"({"kvs":[{"value":"dnZ2)"), "");
+    for (int turn = 0; turn < 1000; ++turn) harness_->loop.loop.RunSync([] {});
+    EXPECT_GT(bytes.use_count(), 80) << "the parts that are not converted yet";
+  }
+  EXPECT_TRUE(test::WaitFor([&] { return bytes.use_count() == 1; }));
+}
+
+TEST_F(GatewayTest, AResponseThatFailsHalfwayDoesNotLookComplete) {
+  router_->Unary("/etcdserverpb.KV/Range", [](const std::shared_ptr<rpc::UnaryCall>& call) {
+    call->ReplyPart(100, std::make_shared<StringSource>(std::string("\x18\x01")));
+    call->Fail({Code::kUnavailable, "the rest is missing"});
+  });
+  Serve();
+  const rpc::RawClient client(*harness_);
+  client.Send("POST /v3/kv/range HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}");
+  EXPECT_EQ(client.ReadUntil("\r\n0\r\n\r\n"), "");
 }
 
 TEST_F(GatewayTest, ClientsWhoseCertificateWouldNameAUserAreRefused) {

@@ -34,8 +34,9 @@ class CountingSource final : public ByteSource {
 
 std::shared_ptr<Router> ServeSource(const std::shared_ptr<ByteSource>& source) {
   auto router = std::make_shared<Router>();
-  router->Unary("/test.Source/Read",
-                [source](const std::shared_ptr<UnaryCall>& call) { call->ReplyFrom(source); });
+  router->Unary("/test.Source/Read", [source](const std::shared_ptr<UnaryCall>& call) {
+    call->ReplyPart(source->size(), source);
+  });
   return router;
 }
 

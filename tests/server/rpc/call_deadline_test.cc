@@ -14,8 +14,7 @@ namespace {
 
 TEST(CallDeadlineTest, IsStillKnownWhenTheCallHasEnded) {
   net::RunningLoop loop("deadline");
-  const auto context =
-      std::make_shared<LoopContext>(loop.loop, std::make_shared<OpenCalls::Totals>(SIZE_MAX));
+  const auto context = std::make_shared<LoopContext>(loop.loop);
   const auto when = net::EventLoop::Now() + std::chrono::hours(1);
   CallDeadline deadline;
   EXPECT_EQ(deadline.when(), std::nullopt);

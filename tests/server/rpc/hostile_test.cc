@@ -161,43 +161,11 @@ TEST(HostileTest, ASilentConnectionWithTlsIsClosed) {
   EXPECT_EQ(closed.wait_for(std::chrono::seconds(30)), std::future_status::ready);
 }
 
-TEST(HostileTest, IncompleteRequestsMeetALimitOfMemory) {
-  ServerOptions options;
-  options.input_bytes_max = 1 << 20;
-  RpcHarness harness(options);
-  RawClient client(harness);
-  client.Greet();
-  const auto prefix = MakePrefix(1500000);
-  for (std::uint32_t id = 1; id < 400; id += 2) {
-    std::string bytes = OpenStream(id, "/test.Echo/Unary");
-    bytes +=
-        Frame(kData, 0, id, std::string(prefix.data(), prefix.size()) + std::string(16000, 'x'));
-    if (!client.Send(bytes)) break;
-  }
-  EXPECT_TRUE(WaitFor([&] { return harness.server->connection_count() == 0; }));
-  ExpectStillServing(harness);
-}
-
-TEST(HostileTest, AReaderThatNeverReadsMeetsALimitOfMemory) {
-  ServerOptions options;
-  options.output_bytes_max = 4 << 20;
-  options.answer_bytes_max = 8 << 20;
-  options.output_patience = std::chrono::milliseconds(200);
-  RpcHarness harness(options);
-  RawClient client(harness);
-  client.Greet();
-  for (std::uint32_t id = 1; id < 4000; id += 2) {
-    if (!client.Send(CallBytes(id, 100000))) break;
-  }
-  EXPECT_TRUE(WaitFor([&] { return harness.server->connection_count() == 0; }));
-  ExpectStillServing(harness);
-}
-
 // 290 values of 1 MB, asked for at once, were more than a connection might have queued: it was
 // closed although its client read on, and all its watches ended.
-TEST(HostileTest, AnAnswerLargerThanTheBoundReachesAClientThatReads) {
+TEST(HostileTest, ManyLargeAnswersReachAClientThatReads) {
   ServerOptions options;
-  options.output_bytes_max = 1 << 20;
+  options.memory = budget::ClientMemory(512U << 20U);
   RpcHarness harness(options);
   GrpcPeer peer(harness.address());
   std::vector<std::future<GrpcAnswer>> calls;
@@ -208,46 +176,6 @@ TEST(HostileTest, AnAnswerLargerThanTheBoundReachesAClientThatReads) {
     EXPECT_TRUE(answer.status.ok()) << answer.status.error_message();
     EXPECT_EQ(answer.message.size(), 1900000U);
   }
-}
-
-TEST(HostileTest, AClientThatReadsSlowlyKeepsItsConnectionAsLongAsItReads) {
-  ServerOptions options;
-  options.output_bytes_max = 100000;
-  options.output_patience = std::chrono::milliseconds(300);
-  RpcHarness harness(options);
-  RawClient client(harness);
-  client.Greet();
-  ASSERT_TRUE(client.Send(CallBytes(1, 1000000)));
-  const std::string more("\0\0\x10\0", 4);
-  for (int i = 0; i < 10; ++i) {
-    ASSERT_TRUE(client.Send(Frame(kWindowUpdate, 0, 0, more) + Frame(kWindowUpdate, 0, 1, more)));
-    std::this_thread::sleep_for(std::chrono::milliseconds(100));
-  }
-  EXPECT_EQ(harness.server->connection_count(), 1U);
-  EXPECT_TRUE(WaitFor([&] { return harness.server->connection_count() == 0; })) << "it has stopped";
-}
-
-// Each connection kept within its bound, and many of them together took all memory.
-TEST(HostileTest, UnreadAnswersOfAllConnectionsMeetALimitTogether) {
-  ServerOptions options;
-  options.answers_bytes_max = 4 << 20;
-  options.output_patience = std::chrono::milliseconds(500);
-  RpcHarness harness(options);
-  const RawClient first(harness);
-  const RawClient second(harness);
-  for (const RawClient* client : {&first, &second}) {
-    client->Greet();
-    ASSERT_TRUE(client->Send(CallBytes(1, 1900000)));
-  }
-  ASSERT_TRUE(WaitFor([&] { return harness.server->counters().sent_bytes >= 3800000; }));
-  GrpcPeer peer(harness.address());
-  const GrpcAnswer refused = peer.Call("/test.Echo/Unary", std::string(1900000, 'x'));
-  EXPECT_EQ(refused.status.error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
-  EXPECT_EQ(refused.status.error_message(), "too many unread answers of all clients; try again");
-  ExpectStillServing(harness);
-  // Who does not read is no longer waited for when others are refused.
-  EXPECT_TRUE(WaitFor(
-      [&] { return peer.Call("/test.Echo/Unary", std::string(1900000, 'x')).status.ok(); }));
 }
 
 TEST(HostileTest, AnAnswerThatNoMessageCanCarryIsRefusedAlone) {

@@ -116,14 +116,14 @@ TEST(RequestMessagesTest, AHandlerMayPauseAndResumeWhileItGetsAMessage) {
 }
 
 TEST(RequestMessagesTest, ReportsTheGrowthOfItsBuffer) {
-  RequestMessages messages(10);
-  messages.Add(Packet("abc").substr(0, 6));
+  RequestMessages messages(5000);
+  const std::string packet = Packet(std::string(5000, 'x'));
+  messages.Add(packet.substr(0, 6));
   DeliverMessages(messages);
-  EXPECT_EQ(messages.TakeGrowth(), 6U);
-  EXPECT_EQ(messages.TakeGrowth(), 0U);
-  messages.Add("bc");
+  EXPECT_GE(messages.memory_bytes(), packet.size());
+  messages.Add(packet.substr(6));
   DeliverMessages(messages);
-  EXPECT_EQ(messages.TakeGrowth(), std::size_t{0} - 6) << "delivered, and not held any more";
+  EXPECT_LT(messages.memory_bytes(), 100U) << "delivered, and not held any more";
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 # The cluster simulator: the libraries' simulated variants, N members in one thread (README.md).
-set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node guard statemachine)
+set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node reads guard statemachine)
 list(TRANSFORM libraries APPEND _sim)
 quorate_test_library(simulator
   SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc cluster.cc fitness_monitors.cc injector.cc

@@ -9,6 +9,7 @@
 #include "tests/check/linearizable.h"
 #include "tests/check/watches.h"
 #include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/range_recipient.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -191,7 +192,10 @@ void Clients::Get(const Op& op, Member& member) {
                                     : server::node::Consistency::kLinearizable;
   member.driver().Read(how, [this, op, &member, request](const Status& status) {
     if (!status.ok()) return Answered(op, member, status.error());
-    Answered(op, member, member.machine().applier().reads().Range(request, member.driver().term()));
+    const auto done = [this, op, &member](const Result<std::string>& answer) {
+      Answered(op, member, answer);
+    };
+    server::reads::ServeRange(member.reading(), request, std::make_unique<RangeRecipient>(done));
   });
 }
 

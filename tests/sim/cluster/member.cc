@@ -57,7 +57,7 @@ Member::Member(Cluster& cluster, server::membership::Member self,
 
 Member::~Member() {
   held_.clear();
-  if (const auto hook = before_machine_ends.lock()) (*hook)();
+  read_queue_.reset();
   driver_.reset();
   checked_.reset();
   machine_.reset();
@@ -169,6 +169,11 @@ Status Member::Start() {
     why_ = std::move(text);
   };
   driver_ = TRY(server::node::Driver::Open(std::move(parts), settings_.node));
+  read_queue_.emplace(server::reads::ReadQueue::Parts{
+      .reader_pool = this,
+      .clock = &clock_,
+      .post = [this](std::function<void()> task) { driver_->Post(std::move(task)); },
+      .after = std::bind_front(&Member::After, this)});
   driver_->inbox().OnArrival([this] { Schedule(microseconds(20)); });
   wrecked_ = false;
   return ours_ ? Greet() : Status();
@@ -350,7 +355,7 @@ void Member::TearDown() {
   if (driver_ != nullptr) log_at_end_ = DurableLog();
   ++life_;  // nothing of the old life may run
   held_.clear();
-  if (const auto hook = before_machine_ends.lock()) (*hook)();
+  read_queue_.reset();
   driver_.reset();
   checked_.reset();
   machine_.reset();

@@ -21,6 +21,7 @@
 #include "server/membership/member.h"
 #include "server/membership/reconfig_check.h"
 #include "server/node/driver.h"
+#include "server/reads/range_read.h"
 #include "server/statemachine/machine.h"
 #include "server/statemachine/replay.h"
 #include "server/storage/memory_backend.h"
@@ -93,6 +94,9 @@ class Member final : public server::statemachine::MachineServices,
 
   server::node::Driver& driver() { return *driver_; }
   server::statemachine::Machine& machine() { return *machine_; }
+  server::reads::Member reading() {
+    return {&*read_queue_, &machine_->applier().reads(), driver_.get(), &memory_};
+  }
   sim::Disk& disk() { return disk_; }
   MemberClock& clock() { return clock_; }
   server::auth::Tokens& login_tokens() { return login_tokens_; }
@@ -159,7 +163,6 @@ class Member final : public server::statemachine::MachineServices,
   bool KeepsLeaseFor(std::chrono::nanoseconds late) const;
   // Called after each turn, to hand on what was kept until its end.
   std::function<void(Member&)> after_turn;
-  std::weak_ptr<std::function<void()>> before_machine_ends;
 
   // MachineServices.
   std::shared_ptr<server::node::SnapshotSource> MakeSnapshot(
@@ -219,6 +222,8 @@ class Member final : public server::statemachine::MachineServices,
   std::unique_ptr<server::statemachine::Machine> machine_;
   std::unique_ptr<CheckedMachine> checked_;
   std::unique_ptr<server::node::Driver> driver_;
+  server::budget::ClientMemory memory_;
+  std::optional<server::reads::ReadQueue> read_queue_;
   std::unique_ptr<server::guard::IncarnationLog> incarnation_log_;
   std::set<MemberId> peers_;
   std::set<MemberId> strangers_;  // introduced themselves before the log did

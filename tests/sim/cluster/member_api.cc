@@ -24,7 +24,7 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limit
     : member_(member), find_(std::move(find)), random_(member.id().value ^ member.life()) {
   server::statemachine::Machine& machine = member.machine();
   context_.identity = {cluster, member.id()};
-  member.before_machine_ends = end_reads_;
+  context_.read_queue = member.reading().queue;
   context_.limits = limits;
   context_.node = &member.driver();
   context_.applier = &machine.applier();

@@ -47,8 +47,6 @@ class MemberApi final : public server::api::Environment {
   Prng random_;
   server::api::State context_;
   server::rpc::Router router_;
-  const std::shared_ptr<std::function<void()>> end_reads_ =
-      std::make_shared<std::function<void()>>([this] { context_.blocked_reads.Clear(); });
 };
 
 }  // namespace quorate::sim::cluster

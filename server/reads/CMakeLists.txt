@@ -1,0 +1,1 @@
+quorate_library(reads SOURCES range_read.cc read_queue.cc USES base proto io mvcc apply node budget)
