@@ -74,9 +74,9 @@ void AddRole(const Context& context, const CallPtr& call,
 void Refuse(const Context& context, const CallPtr& call, const LoginRequest& request,
             const Error& error) {
   if (error != errors::AuthNotEnabled()) {
-    context.usage.failed_logins.Write(net::EventLoop::Now(), log::Level::kWarn,
-                                      "invalid authentication was requested",
-                                      {{"user", request->name()}, {"error", error.message}});
+    context.usage->failed_logins.Write(net::EventLoop::Now(), log::Level::kWarn,
+                                       "invalid authentication was requested",
+                                       {{"user", request->name()}, {"error", error.message}});
   }
   call->Fail(error);
 }

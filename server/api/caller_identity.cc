@@ -35,8 +35,8 @@ Result<auth::Caller> Identify(const Context& context, const rpc::Call& call) {
   auto caller = context.tokens->Identify(credentials);
   if (caller.ok()) call.NoteUser(caller->user);
   if (caller.ok() || !credentials.token) return caller;
-  context.usage.bad_tokens.Write(net::EventLoop::Now(), log::Level::kWarn, "invalid auth token",
-                                 {{"token-fingerprint", auth::Fingerprint(*credentials.token)}});
+  context.usage->bad_tokens.Write(net::EventLoop::Now(), log::Level::kWarn, "invalid auth token",
+                                  {{"token-fingerprint", auth::Fingerprint(*credentials.token)}});
   return caller;
 }
 

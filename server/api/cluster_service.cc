@@ -211,7 +211,7 @@ void ProposePromotion(const Context& context, MemberId id, Done done) {
 // Must run on the leader.
 void PromoteHere(const Context& context, MemberId id, Done answer) {
   const Done done = [&context, answer = std::move(answer)](Status status) {
-    context.usage.promotions.Count(status.ok());
+    context.usage->promotions.Count(status.ok());
     answer(std::move(status));
   };
   const auto propose = [&context, id, done](const Status& allowed) {

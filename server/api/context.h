@@ -24,7 +24,6 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "server/api/published_fitness.h"
-#include "server/api/quota_enforcer.h"
 #include "server/api/usage.h"
 #include "server/apply/answer.h"
 #include "server/apply/applier.h"
@@ -145,6 +144,9 @@ struct Limits {
   std::vector<std::pair<std::string, bool>> features;  // etcd's feature gates, for the metrics
 };
 
+class QuotaEnforcer;
+struct State;
+
 // Context: what a handler may use on any thread. It is always the base of a State.
 struct Context {
   Context(const Context&) = delete;
@@ -159,9 +161,11 @@ struct Context {
   const rpc::Router* router = nullptr;  // of the clients' port, for requests inside a call
   auth::Tokens* tokens = nullptr;
   io::Random* random = nullptr;
-  mutable Usage usage;
-  mutable PublishedFitness fitness;
-  mutable std::atomic<int> polls_without_leader = 0;  // consecutive; only LeaderWatch writes it
+  // Components owns these.
+  Usage* usage = nullptr;
+  PublishedFitness* fitness = nullptr;
+  QuotaEnforcer* quotas = nullptr;                   // only enabled(), unless this is a State
+  std::atomic<int>* polls_without_leader = nullptr;  // consecutive; only LeaderWatch writes it
 
   // Runs task(const State&) on the raft+apply loop.
   template <typename Task>
@@ -174,7 +178,6 @@ struct Context {
   // Whether any member has raised such an alarm.
   bool Raised(apply::AlarmKind kind) const;
   const apply::Quota& quota() const;
-  bool has_prefix_quotas() const;
 
   // The bytes of a response header. A revision of 0 is left out, as in the Cluster service.
   std::string Header(Revision revision) const {
@@ -207,7 +210,6 @@ struct State : Context {
   watch::Hub* hub = nullptr;
   const io::Clock* clock = nullptr;
   reads::ReadQueue* read_queue = nullptr;
-  mutable QuotaEnforcer quotas;
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }
 
@@ -238,10 +240,6 @@ inline bool Context::Raised(apply::AlarmKind kind) const {
 
 inline const apply::Quota& Context::quota() const {
   return state().applier->quota();
-}
-
-inline bool Context::has_prefix_quotas() const {
-  return state().quotas.enabled();
 }
 
 }  // namespace quorate::server::api

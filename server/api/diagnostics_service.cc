@@ -53,7 +53,7 @@ void AnswerLoad(const Context& context, const CallPtr& call,
                 const quoratepb::LoadRequest& request) {
   context.OnLoop([call, limit = load::EffectiveLimit(request.limit())](const State& state) {
     call->loop().Post([&state, call, limit, of_loop = ReportLoopState(state, limit)] {
-      quoratepb::LoadResponse report = state.usage.load.Report(net::EventLoop::Now(), limit);
+      quoratepb::LoadResponse report = state.usage->load.Report(net::EventLoop::Now(), limit);
       report.MergeFrom(of_loop);
       report.set_member_id(state.identity.member.value);
       report.set_cluster_size(static_cast<std::uint32_t>(state.cluster->roster()->members.size()));

@@ -5,6 +5,7 @@
 #include "server/api/caller_identity.h"
 #include "server/api/draining.h"
 #include "server/api/leader_watch.h"
+#include "server/api/quota_enforcer.h"
 #include "server/api/read_only.h"
 #include "server/auth/tokens.h"
 
@@ -23,7 +24,7 @@ Status CheckCall(const Context& context, const rpc::Call& call, Served served, T
     return errors::NotSupportedForLearner();
   }
   const std::string_view version = call.metadata("client-api-version");
-  if (!context.usage.versions.Count(version.empty() ? "unknown" : version, type)) {
+  if (!context.usage->versions.Count(version.empty() ? "unknown" : version, type)) {
     return errors::InvalidClientVersion();
   }
   const bool leaderless = type == Type::kStream ? LeaderWatch::RefusesStreams(context)
@@ -89,7 +90,7 @@ bool Gate::Admit(const Context& context, rpc::UnaryCall& call, Served served) {
   Status status = CheckCall(context, call, served, Type::kUnary);
   if (status.ok() && context.limits.read_only && served != Served::kAlways)
     status = CheckReadOnly(call);
-  if (status.ok()) return !TurnAway(context.fitness.verdict(), call, served);
+  if (status.ok()) return !TurnAway(context.fitness->verdict(), call, served);
   call.Fail(std::move(status).error());
   return false;
 }
@@ -101,7 +102,7 @@ void Gate::Stream(std::string_view method, Served served,
       [&context = context_, served, handler = std::move(handler)](const StreamPtr& stream) {
         Status status = CheckCall(context, *stream, served, Type::kStream);
         if (!status.ok()) return stream->Finish(std::move(status));
-        if (TurnAway(context.fitness.verdict(), *stream)) return;
+        if (TurnAway(context.fitness->verdict(), *stream)) return;
         if (served != Served::kAlways && TokenIsNew(context, *stream)) {
           stream->PauseMessages();
           context.Read(node::Consistency::kLinearizable,
@@ -139,7 +140,7 @@ void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
     return call->Fail(errors::RequestTooLarge());
   }
   const budget::Client client = ClientOf(caller.user, *call);
-  quota::Puts puts = context.has_prefix_quotas() ? quota::PutsOf(field, message) : quota::Puts();
+  quota::Puts puts = context.quotas->enabled() ? quota::PutsOf(field, message) : quota::Puts();
   if (puts.empty())
     return ProposeInTurn(context, std::move(call), client, id, std::move(request), nullptr);
   QuotaEnforcer::Write write{call, std::move(puts), request.size() + kProposalOverheadBytes,
@@ -149,7 +150,7 @@ void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
     ProposeInTurn(context, std::move(call), client, id, std::move(request), std::move(permit));
   };
   context.OnLoop([caller, write = std::move(write)](const State& state) mutable {
-    state.quotas.Submit(state, caller, std::move(write));
+    state.quotas->Submit(state, caller, std::move(write));
   });
 }
 

@@ -37,9 +37,9 @@ http::HttpResponse MethodNotAllowed() {
 }
 
 void CheckRead(const Context& context, node::Consistency consistency, Verdict verdict) {
-  Status fit = context.fitness.CheckLoopRuns();
+  Status fit = context.fitness->CheckLoopRuns();
   if (fit.ok() && consistency == node::Consistency::kLinearizable)
-    fit = context.fitness.CheckServes();
+    fit = context.fitness->CheckServes();
   if (!fit.ok()) return verdict(std::move(fit));
   context.Read(consistency, [verdict = std::move(verdict)](Status status, const State* state) {
     if (!status.ok()) return verdict(std::move(status));
@@ -54,12 +54,12 @@ void CheckRead(const Context& context, node::Consistency consistency, Verdict ve
 
 void RespondHealth(const Context& context, const ExchangePtr& exchange, const std::string& reason) {
   const bool healthy = reason.empty();
-  context.usage.health.Count(healthy);
+  context.usage->health.Count(healthy);
   const std::string body = std::string(R"({"health":")") + (healthy ? "true" : "false") +
                            R"(","reason":")" + reason + R"("})";
   if (!healthy) {
-    context.usage.failed_health_checks.Write(net::EventLoop::Now(), log::Level::kWarn,
-                                             "serving /health false", {{"reason", reason}});
+    context.usage->failed_health_checks.Write(net::EventLoop::Now(), log::Level::kWarn,
+                                              "serving /health false", {{"reason", reason}});
     return exchange->Respond(http::HttpResponse::Text(503, body));
   }
   http::HttpResponse response;
@@ -104,7 +104,7 @@ void CheckSerializable(const Context& context, Verdict verdict) {
 // restart would only begin it again, so the member is alive as long as its loop runs. Nor does a
 // restart help a stalled disk, and the member could then no longer tell the operator about it.
 void CheckAlive(const Context& context, Verdict verdict) {
-  if (context.fitness.verdict().unfit == UnfitReason::kDiskStalled) return verdict(Status());
+  if (context.fitness->verdict().unfit == UnfitReason::kDiskStalled) return verdict(Status());
   if (!context.node->status().installing_snapshot) {
     return CheckSerializable(context, std::move(verdict));
   }
@@ -140,7 +140,7 @@ class Report : public std::enable_shared_from_this<Report> {
     if (next_ == checks_.size()) return Respond();
     const Check& check = checks_[next_++];
     check.run(context_, [self = shared_from_this(), &check](const Status& status) {
-      self->context_.usage.checks[check.number].Count(status.ok());
+      self->context_.usage->checks[check.number].Count(status.ok());
       if (status.ok()) {
         self->lines_ += std::string("[+]") + check.name() + " ok\n";
       } else {
@@ -155,7 +155,7 @@ class Report : public std::enable_shared_from_this<Report> {
  private:
   void Respond() {
     if (!healthy_) {
-      context_.usage.failed_health_checks.Write(
+      context_.usage->failed_health_checks.Write(
           net::EventLoop::Now(), log::Level::kError, "Health check error",
           {{"output", lines_}, {"path", exchange_->request().path()}});
       return exchange_->Respond(http::HttpResponse::Text(503, lines_));

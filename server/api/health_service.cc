@@ -16,8 +16,8 @@ using grpc::health::v1::HealthCheckResponse;
 
 HealthCheckResponse StatusOf(const Context& context, const std::string& service) {
   HealthCheckResponse response;
-  response.set_status(context.fitness.verdict().drains ? HealthCheckResponse::NOT_SERVING
-                                                       : HealthCheckResponse::SERVING);
+  response.set_status(context.fitness->verdict().drains ? HealthCheckResponse::NOT_SERVING
+                                                        : HealthCheckResponse::SERVING);
   if (!service.empty()) response.set_status(HealthCheckResponse::SERVICE_UNKNOWN);
   return response;
 }
@@ -51,7 +51,7 @@ void WatchHealth(const Context& context, LeaderWatch& leader_watch, const Stream
     const auto send = [&context, weak, service = request.service()] {
       if (const auto call = weak.lock()) call->Send(StatusOf(context, service).SerializeAsString());
     };
-    if (request.service().empty()) context.fitness.Subscribe(open, send);
+    if (request.service().empty()) context.fitness->Subscribe(open, send);
     send();
   });
   stream->OnCancel([stream] {});  // keeps the stream open

@@ -52,7 +52,7 @@ Json MembersOf(const Context& context, const node::RaftStatus& status) {
 }
 
 std::string UnfitOf(const Context& context) {
-  const auto reason = context.fitness.verdict().unfit;
+  const auto reason = context.fitness->verdict().unfit;
   return reason ? UnfitName(*reason) : "";
 }
 
@@ -113,7 +113,7 @@ std::string StatusJson(const State& state) {
                {"clusterVersion", roster->version ? roster->version->ToString() : "not_decided"},
                {"alarms", AlarmsOf(state)},
                {"unfit", UnfitOf(state)},
-               {"draining", state.fitness.verdict().drains},
+               {"draining", state.fitness->verdict().drains},
                {"members", MembersOf(state, status)}};
   return DumpJson(json) + "\n";
 }
@@ -181,7 +181,7 @@ void RegisterInfo(rpc::Router& router, const Context& context) {
   });
   router.Http("/quorate/status", [&context, polls = std::make_shared<LongPolls>()](
                                      const ExchangePtr& exchange) {
-    if (const Status runs = context.fitness.CheckLoopRuns(); !runs.ok()) {
+    if (const Status runs = context.fitness->CheckLoopRuns(); !runs.ok()) {
       return exchange->Respond(http::HttpResponse::Text(503, runs.error().message));
     }
     context.OnLoop([polls, exchange,

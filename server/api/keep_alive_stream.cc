@@ -124,7 +124,7 @@ void ServeKeepAlives(const Context& context, LeaderWatch& leader_watch, RenewalF
     if (open == nullptr) return;
     etcdserverpb::LeaseKeepAliveRequest request;
     if (!request.ParseFromString(message)) {
-      ++context.usage.failed_lease_streams;
+      ++context.usage->failed_lease_streams;
       open->Finish(Malformed());
       return context.node->Post([alive] { alive->End({}); });
     }

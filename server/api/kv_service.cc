@@ -9,6 +9,7 @@
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/range_stream.h"
+#include "server/api/space.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
 #include "server/apply/request.h"
@@ -24,7 +25,7 @@ using Caller = Result<auth::Caller>;
 
 // The read failed because no majority confirmed that this member's state is up to date.
 void FailRead(const Context& context, UnaryCall& call, Status status) {
-  context.usage.reads_failed.fetch_add(1, std::memory_order_relaxed);
+  context.usage->reads_failed.fetch_add(1, std::memory_order_relaxed);
   call.Fail(std::move(status).error());
 }
 
@@ -273,38 +274,6 @@ void Compact(const Context& context, const CallPtr& call, etcdserverpb::Compacti
 }
 
 }  // namespace
-
-bool HasSpace(const Context& context, std::uint64_t cost) {
-  return cost == 0 || (context.quota().Admits(cost) && !context.quota().disk_scarce());
-}
-
-Error RefuseForSpace(const Context& context, std::uint64_t cost) {
-  if (!context.quota().Admits(cost)) RaiseNoSpace(context);
-  return errors::NoSpace();
-}
-
-void RaiseNoSpace(const Context& context) {
-  if (context.Raised(apply::AlarmKind::kNoSpace)) return;
-  etcdserverpb::AlarmRequest alarm;
-  alarm.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
-  alarm.set_memberid(context.identity.member.value);
-  alarm.set_alarm(etcdserverpb::NOSPACE);
-  const std::uint64_t id = context.node->NextRequestId();
-  context.node->Propose(id,
-                        apply::MakeRequest(apply::RequestField::kAlarm, alarm.SerializeAsString(),
-                                           id, context.tokens->Root()),
-                        [](const Result<std::string>&) {});
-}
-
-void ProposeCompaction(const Context& context, Revision at, node::Node::Answer done) {
-  etcdserverpb::CompactionRequest request;
-  request.set_revision(at.value);
-  const std::uint64_t id = context.node->NextRequestId();
-  context.node->Propose(id,
-                        apply::MakeRequest(apply::RequestField::kCompaction,
-                                           request.SerializeAsString(), id, context.tokens->Root()),
-                        std::move(done));
-}
 
 void RegisterKv(rpc::Router& router, const Context& context) {
   const Gate gate(router, context, "etcdserverpb.KV");

@@ -12,7 +12,8 @@ void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, std::func
 }
 
 bool LeaderWatch::RefusesStreams(const Context& context) {
-  return context.node->leader() == MemberId{} && context.polls_without_leader >= kPollsUntilRefusal;
+  return context.node->leader() == MemberId{} &&
+         *context.polls_without_leader >= kPollsUntilRefusal;
 }
 
 void LeaderWatch::Poll() {
@@ -20,10 +21,10 @@ void LeaderWatch::Poll() {
   {
     MutexLock lock(mutex_);
     if (context_.node->leader() != MemberId{}) {
-      context_.polls_without_leader = 0;
+      *context_.polls_without_leader = 0;
       return;
     }
-    if (++context_.polls_without_leader < kPollsWithoutLeaderMax) return;
+    if (++*context_.polls_without_leader < kPollsWithoutLeaderMax) return;
     ended.swap(streams_);
   }
   for (const Watched& watched : ended) watched.end();

@@ -11,7 +11,7 @@
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/keep_alive_stream.h"
-#include "server/api/kv_service.h"
+#include "server/api/space.h"
 #include "server/apply/request.h"
 #include "server/reads/read_queue.h"
 

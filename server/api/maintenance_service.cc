@@ -59,7 +59,7 @@ void ReplyStatus(const State& state, const CallPtr& call) {
     downgrade.set_targetversion(target->ToString());
   }
   if (status.leader == MemberId{}) response.add_errors(errors::NoLeader().message);
-  if (const auto reason = state.fitness.verdict().unfit) response.add_errors(UnfitTag(*reason));
+  if (const auto reason = state.fitness->verdict().unfit) response.add_errors(UnfitTag(*reason));
   for (const auto& alarm : state.applier->alarms().List(apply::AlarmKind::kNone)) {
     response.add_errors(AlarmText(alarm));
   }
@@ -68,7 +68,7 @@ void ReplyStatus(const State& state, const CallPtr& call) {
 
 void AnswerStatus(const Context& context, CallPtr call,
                   const etcdserverpb::StatusRequest& /*request*/) {
-  if (const auto runs = context.fitness.CheckLoopRuns(); !runs.ok())
+  if (const auto runs = context.fitness->CheckLoopRuns(); !runs.ok())
     return call->Fail(runs.error());
   context.OnLoop([call = std::move(call)](const State& state) { ReplyStatus(state, call); });
 }
@@ -76,11 +76,11 @@ void AnswerStatus(const Context& context, CallPtr call,
 void Defragment(const Context& context, CallPtr call,
                 const etcdserverpb::DefragmentRequest& /*request*/) {
   context.OnLoop([call = std::move(call)](const State& state) {
-    ++state.usage.defragmentations_running;
+    ++state.usage->defragmentations_running;
     state.applier->reclamation().Ask(
         [&state, call, began = state.clock->Now()](quorate::Status done) {
-          --state.usage.defragmentations_running;
-          state.usage.defragmentations.Observe(state.clock->Now() - began);
+          --state.usage->defragmentations_running;
+          state.usage->defragmentations.Observe(state.clock->Now() - began);
           if (!done.ok()) return call->Fail(std::move(done).error());
           call->Reply({});
         });
@@ -91,7 +91,7 @@ void Hash(const Context& context, CallPtr call, const etcdserverpb::HashRequest&
   context.OnLoop([call = std::move(call)](const State& state) {
     state.environment->HashContent([&state, call, revision = state.store->revision(),
                                     began = state.clock->Now()](Result<std::uint32_t> hash) {
-      state.usage.hashes.Observe(state.clock->Now() - began);
+      state.usage->hashes.Observe(state.clock->Now() - began);
       if (!hash.ok()) return call->Fail(std::move(hash).error());
       etcdserverpb::HashResponse response;
       state.FillHeader(response, revision);
@@ -185,7 +185,7 @@ void Downgrade(const Context& context, CallPtr call,
 
 void Snapshot(const Context& context, const StreamPtr& stream) {
   auto sink = std::make_shared<ClientSnapshotStream>(
-      stream, kSnapshotSendTimeout, &context.usage.snapshots, context.cluster->roster()->version);
+      stream, kSnapshotSendTimeout, &context.usage->snapshots, context.cluster->roster()->version);
   const std::weak_ptr<ClientSnapshotStream> weak = sink;
   stream->OnDrained([weak] {
     if (const auto alive = weak.lock()) alive->Drained();
@@ -245,7 +245,7 @@ void ComputeHashKv(const State& state, Revision at, std::function<void(Result<Ha
                                                  mvcc::ReadBudget& budget) {
     const Result<bool> finished = hash->Step({kHashRowsPerJob, kHashBytesPerJob}, budget);
     if (finished.ok() && !*finished) return false;
-    state.usage.kv_hashes.Observe(state.clock->Now() - began);
+    state.usage->kv_hashes.Observe(state.clock->Now() - began);
     done(finished.ok() ? Result<HashKv>(hash->result()) : finished.error());
     return true;
   });

@@ -169,7 +169,7 @@ void CollectUsage(const Context& context, const rpc::ServerCounters& clients, Ex
   out.Counter("etcd_network_client_grpc_received_bytes_total",
               "Bytes of gRPC messages received from clients.",
               Number(clients.received_bytes.load()));
-  const Usage& usage = context.usage;
+  const Usage& usage = *context.usage;
   usage.versions.ForEach(
       [&out](const std::string& version, ClientVersions::Type type, std::uint64_t calls) {
         out.Counter("etcd_server_client_requests_total",
@@ -305,7 +305,7 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
                               const std::shared_ptr<http::HttpExchange>& exchange) {
     const auto out = std::make_shared<Exposition>();
     const auto respond = [&context, &counters, &clients, exchange, out] {
-      CollectFitness(context.fitness.verdict(), *out);
+      CollectFitness(context.fitness->verdict(), *out);
       CollectGuards(counters.guards, *out);
       CollectTimings(context.usage, counters, *out);
       CollectUsage(context, clients.counters(), *out);
@@ -319,7 +319,7 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
       response.body = out->Text();
       exchange->Respond(std::move(response));
     };
-    if (context.fitness.verdict().loop_blocked) return respond();
+    if (context.fitness->verdict().loop_blocked) return respond();
     context.OnLoop([&counters, prefixes, exchange, out, respond](const State& state) {
       CollectServer(state, counters, *out);
       CollectStore(state, *out);

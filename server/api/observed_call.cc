@@ -29,7 +29,7 @@ void ListAsSlow(const Context& context, const EndedRequest& ended, const std::st
   slow.set_client(ended.call.remote_address());
   slow.set_response_bytes(ended.response_bytes);
   slow.set_error(std::string(ended.error.substr(0, load::kNameBytesMax)));
-  context.usage.load.RecordSlow(ended.ended, std::move(slow));
+  context.usage->load.RecordSlow(ended.ended, std::move(slow));
 }
 
 std::vector<log::Field> StatsOf(const EndedRequest& ended, const std::string& text) {
@@ -43,7 +43,7 @@ std::vector<log::Field> StatsOf(const EndedRequest& ended, const std::string& te
 }
 
 void WarnOfSlowRead(const Context& context, const EndedRequest& ended, const std::string& text) {
-  ++context.usage.slow_reads;
+  ++context.usage->slow_reads;
   std::vector<log::Field> fields = {
       {"took", FormatDuration(ended.ended - ended.began)},
       {"expected-duration", FormatDuration(context.limits.warning_apply_duration)},
@@ -51,8 +51,8 @@ void WarnOfSlowRead(const Context& context, const EndedRequest& ended, const std
       {"request", text},
       {"response", "size:" + std::to_string(ended.response_bytes)}};
   if (!ended.error.empty()) fields.emplace_back("error", ended.error);
-  context.usage.slow_read_warnings.Write(ended.ended, log::Level::kWarn,
-                                         "apply request took too long", std::move(fields));
+  context.usage->slow_read_warnings.Write(ended.ended, log::Level::kWarn,
+                                          "apply request took too long", std::move(fields));
 }
 
 class ObservedCall final : public rpc::UnaryCall {
@@ -119,14 +119,15 @@ class ObservedCall final : public rpc::UnaryCall {
     const bool is_write = kind_ == RequestKind::kOtherWrite || std::ranges::any_of(keys, writes) ||
                           (kind_ == RequestKind::kTxn && !error.empty());
     const std::string_view user = ReportedUser(user_, *call_);
-    context_.usage.load.Record(now, {user, call_->remote_address()},
-                               {.reads = is_write ? 0U : 1U,
-                                .writes = is_write ? 1U : 0U,
-                                .read_bytes = response_bytes,
-                                .written_bytes = is_write ? request.size() : 0},
-                               keys);
+    context_.usage->load.Record(now, {user, call_->remote_address()},
+                                {.reads = is_write ? 0U : 1U,
+                                 .writes = is_write ? 1U : 0U,
+                                 .read_bytes = response_bytes,
+                                 .written_bytes = is_write ? request.size() : 0},
+                                keys);
     if (kind_ == RequestKind::kRange) {
-      (error.empty() ? context_.usage.ranges : context_.usage.failed_ranges).Observe(now - began_);
+      (error.empty() ? context_.usage->ranges : context_.usage->failed_ranges)
+          .Observe(now - began_);
     }
     const bool is_read = !is_write && kind_ != RequestKind::kOtherRead;
     NoteDuration(context_, {*call_, user, request, response_bytes, error, is_read, began_, now});
@@ -155,7 +156,7 @@ std::string_view ReportedUser(std::string_view user, const rpc::Call& call) {
 
 void NoteDuration(const Context& context, const EndedRequest& ended) {
   const std::chrono::nanoseconds took = ended.ended - ended.began;
-  const bool is_listed = context.usage.load.IsAmongSlowest(took);
+  const bool is_listed = context.usage->load.IsAmongSlowest(took);
   const bool is_slow = took > context.limits.warning_unary_request_duration;
   const bool is_slow_read = ended.is_read && took > context.limits.warning_apply_duration;
   const bool debug = log::IsEnabled(log::Level::kDebug);
@@ -167,8 +168,8 @@ void NoteDuration(const Context& context, const EndedRequest& ended) {
     log::Write(is_slow ? log::Level::kWarn : log::Level::kDebug, "request stats",
                StatsOf(ended, text));
   } else if (is_slow) {
-    context.usage.slow_request_warnings.Write(ended.ended, log::Level::kWarn, "request stats",
-                                              StatsOf(ended, text));
+    context.usage->slow_request_warnings.Write(ended.ended, log::Level::kWarn, "request stats",
+                                               StatsOf(ended, text));
   }
 }
 

@@ -8,7 +8,7 @@
 #include "foundation/base/log.h"
 #include "foundation/base/strings.h"
 #include "server/api/context.h"
-#include "server/api/kv_service.h"
+#include "server/api/space.h"
 
 namespace quorate::server::api {
 namespace {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/strings.h"
+#include "server/api/quota_enforcer.h"
 
 namespace quorate::server::api {
 namespace {
@@ -13,11 +14,11 @@ constexpr std::size_t kQuotaSeriesMax = 1000;
 }  // namespace
 
 quoratepb::QuotasResponse ReportQuotas(const State& state, std::size_t limit) {
-  state.quotas.Refresh(state);
-  const PrefixQuotas& settings = state.quotas.settings();
+  state.quotas->Refresh(state);
+  const PrefixQuotas& settings = state.quotas->settings();
   quoratepb::QuotasResponse report;
   report.set_settings(FormatQuotas(settings));
-  report.set_problem(state.quotas.problem());
+  report.set_problem(state.quotas->problem());
   const mvcc::SegmentMeter* meter = state.store->meter();
   if (meter == nullptr) return report;
   std::set<std::pair<double, std::string_view>> fullest;
@@ -44,7 +45,7 @@ quoratepb::QuotasResponse ReportQuotas(const State& state, std::size_t limit) {
 }
 
 void CollectQuotas(const State& state, Exposition& out) {
-  const QuotaEnforcer::Counts& counts = state.quotas.counts();
+  const QuotaEnforcer::Counts& counts = state.quotas->counts();
   out.Counter("quorate_quota_refused_writes_total",
               "Number of writes refused for the quota of a prefix.",
               static_cast<double>(counts.refused));

@@ -176,8 +176,8 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     const load::KeyAccess access{cursor_.rest.key(),
                                  cursor_.rest.range_end(),
                                  {.reads = sent_bytes_ == 0 ? 1U : 0U, .read_bytes = bytes}};
-    state.usage.load.Record(net::EventLoop::Now(), {user, stream_->remote_address()},
-                            access.activity, {&access, 1});
+    state.usage->load.Record(net::EventLoop::Now(), {user, stream_->remote_address()},
+                             access.activity, {&access, 1});
     sent_bytes_ += bytes;
     cursor_ = *next_;
     if (!cursor_.ended)
@@ -216,7 +216,7 @@ void RangeStream(const Context& context, const StreamPtr& stream) {
                  [&context, reader, call, request = std::move(request),
                   caller = Identify(context, *call)](Status status, const State* state) mutable {
                    if (status.ok()) return reader->Begin(*state, std::move(request), caller);
-                   context.usage.reads_failed.fetch_add(1, std::memory_order_relaxed);
+                   context.usage->reads_failed.fetch_add(1, std::memory_order_relaxed);
                    call->Finish(std::move(status));
                  });
   });

@@ -205,8 +205,8 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     sent_events_ += events;
     sent_bytes_ += bytes;
     if (sent_bytes_ - reported_bytes_ < kReportedBytes) return;
-    context_.usage.load.Record(net::EventLoop::Now(), {user(), client()},
-                               {.read_bytes = sent_bytes_ - reported_bytes_}, {});
+    context_.usage->load.Record(net::EventLoop::Now(), {user(), client()},
+                                {.read_bytes = sent_bytes_ - reported_bytes_}, {});
     reported_bytes_ = sent_bytes_;
   }
 
@@ -252,7 +252,7 @@ void Watch(const Context& context, LeaderWatch& leader_watch,
     auto request = std::make_shared<etcdserverpb::WatchRequest>();
     open = request->ParseFromString(message);
     if (!open) {
-      ++context.usage.failed_watch_streams;
+      ++context.usage->failed_watch_streams;
       return on_loop([watch](const State& state) { watch->Close(state, Malformed()); });
     }
     watch->throttle().Add(*call, message.size());

@@ -15,6 +15,7 @@
 #include "server/api/lease_service.h"
 #include "server/api/lock_service.h"
 #include "server/api/maintenance_service.h"
+#include "server/api/quota_enforcer.h"
 #include "server/api/watch_service.h"
 #include "server/etcd2/discovery_service.h"
 #include "server/etcd2/members_handler.h"
@@ -47,6 +48,7 @@ ClientApi::ClientApi(const Parts& parts)
                    .post = std::bind_front(&node::Driver::Post, parts.driver),
                    .after = std::bind_front(&ServerEnvironment::After, &environment_)}),
       leader_watch_(context_) {
+  components_.AttachTo(context_);
   context_.identity = parts.identity;
   context_.limits = parts.limits;
   context_.memory = parts.memory;
@@ -82,7 +84,7 @@ void ClientApi::EndWaitingCalls() {
     if (pool != context_.memory.requests.get()) pool->DropWaiters();
   }
   read_queue_.Stop();
-  context_.quotas.DropWaiting();
+  context_.quotas->DropWaiting();
   if (endless_json_ != nullptr) endless_json_->AbortAll();
 }
 

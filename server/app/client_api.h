@@ -14,6 +14,7 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/disk.h"
 #include "foundation/io/random.h"
+#include "server/api/components.h"
 #include "server/api/context.h"
 #include "server/api/leader_watch.h"
 #include "server/api/metrics.h"
@@ -80,6 +81,7 @@ class ClientApi {
   ClientSnapshots client_snapshots_;
   ServerEnvironment environment_;
   api::State context_;
+  api::Components components_;
   reads::ReadQueue read_queue_;
   api::LeaderWatch leader_watch_;
   std::shared_ptr<gateway::EndlessRequests> endless_json_;  // null without the JSON API

@@ -12,6 +12,7 @@
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
 #include "foundation/net/this_machine.h"
+#include "server/api/quota_enforcer.h"
 #include "server/app/authentication.h"
 #include "server/app/client_api.h"
 #include "server/app/counting_observer.h"
@@ -381,7 +382,7 @@ void Server::Impl::FinishRollback() {
 
 void Server::Impl::ServeClients() {
   log::Info("ready to serve client requests");
-  client_api->context().OnLoop([](const api::State& state) { state.quotas.Refresh(state); });
+  client_api->context().OnLoop([](const api::State& state) { state.quotas->Refresh(state); });
   client_api->fitness_monitor().Start();
   ports->ServeClients();
   log::Info("serving client traffic", {{"urls", strings::Join(options.listen_client_urls, ",")}});

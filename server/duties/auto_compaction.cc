@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "foundation/base/log.h"
-#include "server/api/kv_service.h"
+#include "server/api/space.h"
 
 namespace quorate::server::duties {
 namespace {

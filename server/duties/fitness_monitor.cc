@@ -4,7 +4,7 @@
 
 #include "foundation/base/log.h"
 #include "server/api/draining.h"
-#include "server/api/kv_service.h"
+#include "server/api/space.h"
 
 namespace quorate::server::duties {
 namespace {
@@ -80,9 +80,9 @@ void FitnessMonitor::Ask(const membership::Member& member) {
 
 // The log line comes last, because the log may be on the stalled disk.
 void FitnessMonitor::Publish(const fitness::Decision& decision) const {
-  const fitness::Verdict before = parts_.context->fitness.verdict();
+  const fitness::Verdict before = parts_.context->fitness->verdict();
   const fitness::Verdict& verdict = decision.verdict;
-  parts_.context->fitness.Publish(verdict, decision.report);
+  parts_.context->fitness->Publish(verdict, decision.report);
   if (verdict == before) return;
   for (rpc::Server* server : parts_.client_servers) {
     server->SetShedding(verdict.refuses);

@@ -1,5 +1,6 @@
 #include "server/duties/periodic_tasks.h"
 
+#include "server/api/quota_enforcer.h"
 #include "server/process/resource_limits.h"
 
 namespace quorate::server::duties {
@@ -33,7 +34,7 @@ void PeriodicTasks::PollLeader() {
 }
 
 void PeriodicTasks::Tick() {
-  context_.OnLoop([](const api::State& state) { state.quotas.Tick(state); });
+  context_.OnLoop([](const api::State& state) { state.quotas->Tick(state); });
   // Kubernetes resizes pods in place. A limit that cannot be read now stays in force.
   if (const auto limit = process::ReadMemoryLimit()) context_.memory.SetLimit(limit);
   for (const auto& [name, pool] : context_.memory.pools()) pool->DropCancelled();

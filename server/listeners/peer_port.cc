@@ -63,7 +63,7 @@ void AnswerOwnRoute(const api::Context& context, const ExchangePtr& exchange, gu
   }
   if (exchange->request().path() == kFitnessPath) {
     return Respond(context, exchange,
-                   http::HttpResponse::Json(200, FormatFitnessReport(context.fitness.report())));
+                   http::HttpResponse::Json(200, FormatFitnessReport(context.fitness->report())));
   }
   exchange->ReadBody(kBodyBytesMax, [&context, &guard, exchange](const Result<std::string>& body) {
     if (!body.ok()) return RespondText(context, exchange, 400, "error reading body");

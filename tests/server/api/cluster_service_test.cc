@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "server/api/components.h"
 #include "server/auth/tokens.h"
 #include "server/storage/batch.h"
 #include "tests/server/api/later_environment.h"
@@ -17,6 +18,7 @@ namespace {
 class PeerMembersTest : public testing::Test {
  protected:
   PeerMembersTest() {
+    components_.AttachTo(context_);
     context_.node = &node_;
     context_.cluster = &cluster_;
     context_.tokens = &tokens_;
@@ -45,6 +47,7 @@ class PeerMembersTest : public testing::Test {
   membership::Cluster cluster_{ClusterId{7}, 1};
   test::WaitingNode node_;
   LaterEnvironment environment_;
+  Components components_;
   State context_;
   std::deque<std::string> answers_;
 };

@@ -14,7 +14,7 @@ class DrainingTest : public testing::Test {
 
   void Become(UnfitReason reason, bool loop_blocked = false) {
     verdict_ = {.unfit = reason, .drains = true, .loop_blocked = loop_blocked, .refuses = true};
-    member_.context.fitness.Publish(verdict_, {});
+    member_.context.fitness->Publish(verdict_, {});
   }
   std::string Call(const std::string& path, const google::protobuf::Message& request) {
     const auto call = CallMethod(member_.router, path, request.SerializeAsString(), client_);
@@ -65,7 +65,7 @@ TEST_F(DrainingTest, AnswersOnlyFromItsOwnDataAndProposesNothing) {
   EXPECT_EQ(Call("/etcdserverpb.Cluster/MemberList", etcdserverpb::MemberListRequest()), "ok");
   EXPECT_EQ(AskStatus(), "ok");
   EXPECT_EQ(FindUnfitTag(member_.reply), UnfitReason::kNoLeader);
-  member_.context.fitness.Publish({}, {});
+  member_.context.fitness->Publish({}, {});
   EXPECT_EQ(Put(), "ok");
 }
 
@@ -89,9 +89,9 @@ TEST_F(DrainingTest, AClientThatMayNotRetryIsNeverTurnedAway) {
 }
 
 TEST_F(DrainingTest, ARecoveredMemberServesBeforeItIsReady) {
-  member_.context.fitness.Publish({.unfit = UnfitReason::kDiskStalled, .drains = true}, {});
+  member_.context.fitness->Publish({.unfit = UnfitReason::kDiskStalled, .drains = true}, {});
   EXPECT_EQ(Put(), "ok");
-  EXPECT_FALSE(member_.context.fitness.CheckServes().ok());
+  EXPECT_FALSE(member_.context.fitness->CheckServes().ok());
 }
 
 TEST_F(DrainingTest, InterruptsOnlyWhatItsClientResumes) {

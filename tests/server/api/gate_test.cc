@@ -2,6 +2,7 @@
 
 #include "proto/rpc.pb.h"
 #include "server/api/auth_service.h"
+#include "server/api/components.h"
 #include "server/api/kv_service.h"
 #include "tests/server/api/test_call.h"
 #include "tests/server/node/waiting_node.h"
@@ -32,6 +33,7 @@ Served OwnDataOnly(const etcdserverpb::RangeRequest& request) {
 class GateTest : public testing::Test {
  protected:
   GateTest() {
+    components_.AttachTo(context_);
     context_.node = &node_;
     context_.tokens = &tokens_;
     const Gate gate(router_, context_, "test.Service");
@@ -55,8 +57,8 @@ class GateTest : public testing::Test {
   }
   std::uint64_t CountedCalls() const {
     std::uint64_t counted = 0;
-    context_.usage.versions.ForEach([&counted](const std::string&, ClientVersions::Type,
-                                               std::uint64_t calls) { counted += calls; });
+    context_.usage->versions.ForEach([&counted](const std::string&, ClientVersions::Type,
+                                                std::uint64_t calls) { counted += calls; });
     return counted;
   }
 
@@ -64,6 +66,7 @@ class GateTest : public testing::Test {
   sim::Prng random_{1};
   auth::Tokens tokens_{clock_, random_};
   test::WaitingNode node_;
+  Components components_;
   State context_;
   rpc::Router router_;
 };

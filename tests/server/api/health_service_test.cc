@@ -1,6 +1,7 @@
 #include "server/api/health_service.h"
 
 #include "proto/health.pb.h"
+#include "server/api/components.h"
 #include "tests/server/api/test_call.h"
 #include "tests/server/node/waiting_node.h"
 #include "tests/sim/clock.h"
@@ -15,6 +16,7 @@ using grpc::health::v1::HealthCheckResponse;
 class HealthServiceTest : public testing::Test {
  protected:
   HealthServiceTest() {
+    components_.AttachTo(context_);
     context_.node = &node_;
     context_.tokens = &tokens_;
     RegisterGrpcHealth(router_, context_, leader_watch_);
@@ -29,6 +31,7 @@ class HealthServiceTest : public testing::Test {
   sim::Prng random_{1};
   auth::Tokens tokens_{clock_, random_};
   test::WaitingNode node_;
+  Components components_;
   State context_;
   LeaderWatch leader_watch_{context_};
   rpc::Router router_;

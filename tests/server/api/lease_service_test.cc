@@ -4,6 +4,7 @@
 
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/api/components.h"
 #include "server/api/leader_watch.h"
 #include "server/api/lease_renewal.h"
 #include "server/api/stream_throttle.h"
@@ -25,6 +26,7 @@ using test::WaitingNode;
 class PeerKeepAliveTest : public testing::Test {
  protected:
   PeerKeepAliveTest() {
+    components_.AttachTo(context_);
     context_.node = &node_;
     context_.lessor = &lessor_;
     context_.environment = &environment_;
@@ -52,6 +54,7 @@ class PeerKeepAliveTest : public testing::Test {
   lease::Lessor lessor_{lease::Options{.ttl_min = 2}, clock_};
   WaitingNode node_;
   LaterEnvironment environment_;
+  Components components_;
   State context_;
   reads::ReadQueue read_queue_{{.reader_pool = nullptr,
                                 .clock = &clock_,

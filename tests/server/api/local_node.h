@@ -11,6 +11,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
+#include "server/api/components.h"
 #include "server/api/context.h"
 #include "server/apply/applier.h"
 #include "server/node/node.h"
@@ -37,6 +38,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   }
 
   void Fill(State& state) {
+    components_.AttachTo(state);
     state.identity = {ClusterId{7}, MemberId{1}};
     state.node = this;
     state.cluster = &cluster_;
@@ -75,6 +77,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   // Drops the posted tasks, as a node that stops does.
   void Stop() {
     read_queue_->Stop();
+
     posted_.clear();
   }
   sim::Clock& clock() { return clock_; }
@@ -134,6 +137,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   int leader_changes = 0;             // this many upcoming reads see a leader change
 
  private:
+  Components components_;
   sim::Clock clock_;
   sim::Prng random_{1};
 

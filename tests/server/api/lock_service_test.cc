@@ -1,5 +1,6 @@
 #include "server/api/lock_service.h"
 
+#include "server/api/quota_enforcer.h"
 #include "server/api/quota_report.h"
 #include "tests/server/api/queue_fixture.h"
 
@@ -73,7 +74,7 @@ TEST_F(LockTest, TheKeyOfACancelledWaiterIsDeletedOnceTheMemberCanWrite) {
   Lock("jobs", 10);
   const auto second =
       Lock("jobs", 11, {{"client-api-version", "3.6"}, {"user-agent", "grpc-go/1"}});
-  context_.fitness.Publish({.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}, {});
+  context_.fitness->Publish({.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}, {});
   node_.refuses = true;
   second->Cancel();
   node_.Run();
@@ -100,7 +101,7 @@ TEST_F(LockTest, ARetriedDeletionNeverTakesTheLockFromItsHolder) {
 
 TEST_F(LockTest, AnExceededQuotaKeepsItsCodeInLocksAndElections) {
   Put(kQuotasKey, R"({"default":1})");
-  context_.quotas.Tick(context_);
+  context_.quotas->Tick(context_);
   node_.Run();
   environment_.RunLater();
   v3electionpb::CampaignRequest campaign;
@@ -180,7 +181,7 @@ TEST_F(LockTest, ThousandsOfClientsWaitEachForOneKey) {
 TEST_F(LockTest, RequestsInsideTheCallCarryTheClientsMetadata) {
   Lock("jobs", 10, {{"client-api-version", "9.9"}});
   std::uint64_t calls = 0;
-  context_.usage.versions.ForEach(
+  context_.usage->versions.ForEach(
       [&calls](const std::string& version, ClientVersions::Type, std::uint64_t count) {
         if (version == "9.9") calls += count;
       });

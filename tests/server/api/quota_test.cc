@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "server/api/quota_enforcer.h"
 #include "server/api/quota_report.h"
 #include "tests/server/api/whole_member.h"
 
@@ -29,7 +30,7 @@ class PrefixQuotaTest : public testing::Test {
   void Wait(int ticks) {
     for (int i = 0; i < ticks; ++i) {
       member_.node.clock().Advance(std::chrono::seconds(1));
-      state_.quotas.Tick(state_);
+      state_.quotas->Tick(state_);
       member_.node.Run();
       member_.environment.RunLater();
       member_.node.Run();
@@ -96,7 +97,7 @@ TEST_F(PrefixQuotaTest, WritesInFlightCount) {
   blocker.clear();
   Wait(1);
   EXPECT_EQ(state_.store->meter()->Of("/a/").keys, 2U);
-  EXPECT_EQ(state_.quotas.counts().refused, 8U);
+  EXPECT_EQ(state_.quotas->counts().refused, 8U);
 }
 
 TEST_F(PrefixQuotaTest, ACallerWithoutPermissionLearnsNothing) {

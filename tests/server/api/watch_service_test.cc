@@ -4,6 +4,7 @@
 
 #include "foundation/net/event_loop.h"
 #include "proto/rpc.pb.h"
+#include "server/api/components.h"
 #include "tests/server/api/later_environment.h"
 #include "tests/server/node/waiting_node.h"
 #include "tests/server/watch/fixture.h"
@@ -49,6 +50,7 @@ class TestStream final : public rpc::Stream {
 class WatchServiceTest : public watch::HubTest {
  protected:
   WatchServiceTest() {
+    components_.AttachTo(context_);
     context_.node = &node_;
     context_.store = store_.get();
     context_.hub = hub_.get();
@@ -73,6 +75,7 @@ class WatchServiceTest : public watch::HubTest {
   auth::Tokens tokens_{clock_, random_};
   test::WaitingNode node_;
   LaterEnvironment environment_;
+  Components components_;
   State context_;
   LeaderWatch leader_watch_{context_};
   std::shared_ptr<TestStream> client_ = std::make_shared<TestStream>();

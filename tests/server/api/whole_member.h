@@ -47,7 +47,10 @@ class WholeMember {
     RegisterLock(router, context);
   }
 
-  ~WholeMember() { node.Stop(); }
+  ~WholeMember() {
+    node.Stop();
+    context.quotas->DropWaiting();
+  }
 
   // "ok", the text of the error, or "no answer".
   std::string Call(const std::string& path, const google::protobuf::Message& request,

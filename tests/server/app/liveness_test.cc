@@ -1,6 +1,7 @@
 // The liveness probe of a member that is installing a snapshot.
 #include <gtest/gtest.h>
 
+#include "server/api/components.h"
 #include "server/api/health.h"
 #include "tests/server/etcd2/test_exchange.h"
 #include "tests/server/node/waiting_node.h"
@@ -14,6 +15,8 @@ TEST(LivenessTest, AMemberThatInstallsASnapshotIsAliveAsLongAsItsLoopRuns) {
   node.state.installing_snapshot = true;
   node.busy = true;
   api::State context;
+  api::Components components;
+  components.AttachTo(context);
   context.node = &node;
   rpc::Router router;
   api::RegisterHealth(router, context);

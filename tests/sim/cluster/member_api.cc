@@ -23,6 +23,7 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limit
                      Find find)
     : member_(member), find_(std::move(find)), random_(member.id().value ^ member.life()) {
   server::statemachine::Machine& machine = member.machine();
+  components_.AttachTo(context_);
   context_.identity = {cluster, member.id()};
   context_.read_queue = member.reading().queue;
   context_.limits = limits;

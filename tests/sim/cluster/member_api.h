@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "server/api/components.h"
 #include "server/api/context.h"
 #include "server/rpc/router.h"
 #include "tests/sim/cluster/member.h"
@@ -46,6 +47,7 @@ class MemberApi final : public server::api::Environment {
   const Find find_;
   Prng random_;
   server::api::State context_;
+  server::api::Components components_;
   server::rpc::Router router_;
 };
 
