@@ -34,7 +34,8 @@ def libraries_page() -> str:
     introduction = """
         One library is one directory, one static archive and one namespace. Includes start at the repository root. Each
         library lists exactly the libraries that it includes in its `CMakeLists.txt`, and the build fails if the
-        includes differ. A library can use only those above it in these tables, so there are no cycles.
+        includes differ. A library can use only those above it in these tables, so there are no cycles. The libraries
+        below `server/api` share its namespace.
 
         ```mermaid
         flowchart LR

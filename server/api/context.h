@@ -137,7 +137,7 @@ struct Limits {
   bool client_cert_auth = false;      // a client's certificate names its user
   bool client_cert_optional = false;  // see CheckAdmitted in api/caller_identity.h
   int bcrypt_cost = 10;               // legal, see auth/password.h
-  bool read_only = false;             // clients may change nothing; see api/read_only.h
+  bool read_only = false;             // clients may change nothing; see api/admission/read_only.h
   std::chrono::nanoseconds warning_apply_duration = std::chrono::milliseconds(100);
   std::chrono::nanoseconds warning_unary_request_duration = std::chrono::milliseconds(300);
   std::optional<bool> prefix_metrics;                  // nullopt: while authentication is off

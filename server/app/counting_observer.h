@@ -5,7 +5,7 @@
 #pragma once
 
 #include "foundation/base/log_rate_limiter.h"
-#include "server/api/counters.h"
+#include "server/api/monitoring/counters.h"
 #include "server/guard/observer.h"
 #include "server/node/observer.h"
 #include "server/statemachine/observer.h"

@@ -16,7 +16,7 @@
 #include "foundation/base/result.h"
 #include "foundation/net/this_machine.h"
 #include "foundation/proto/refusals.h"
-#include "server/api/info.h"
+#include "server/api/monitoring/info.h"
 #include "server/app/etcd_guard.h"
 #include "server/app/server.h"
 #include "server/config/config_file.h"

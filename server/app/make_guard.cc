@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "server/api/maintenance_service.h"
+#include "server/api/admin/maintenance_service.h"
 #include "server/process/run_after.h"
 
 namespace quorate::server::app {

@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "server/api/counters.h"
+#include "server/api/monitoring/counters.h"
 #include "server/membership/cluster.h"
 #include "server/node/driver.h"
 #include "server/node/network.h"

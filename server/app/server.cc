@@ -12,7 +12,7 @@
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
 #include "foundation/net/this_machine.h"
-#include "server/api/quota_enforcer.h"
+#include "server/api/admission/quota_enforcer.h"
 #include "server/app/authentication.h"
 #include "server/app/client_api.h"
 #include "server/app/counting_observer.h"

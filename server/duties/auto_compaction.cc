@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "foundation/base/log.h"
-#include "server/api/space.h"
+#include "server/api/admission/space.h"
 
 namespace quorate::server::duties {
 namespace {

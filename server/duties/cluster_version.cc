@@ -7,7 +7,7 @@
 
 #include "foundation/base/log.h"
 #include "proto/membership.pb.h"
-#include "server/api/maintenance_service.h"
+#include "server/api/admin/maintenance_service.h"
 #include "server/apply/request.h"
 #include "server/membership/downgrade.h"
 

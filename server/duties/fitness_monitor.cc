@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "foundation/base/log.h"
-#include "server/api/draining.h"
-#include "server/api/space.h"
+#include "server/api/admission/draining.h"
+#include "server/api/admission/space.h"
 
 namespace quorate::server::duties {
 namespace {

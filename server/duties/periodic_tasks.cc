@@ -1,6 +1,6 @@
 #include "server/duties/periodic_tasks.h"
 
-#include "server/api/quota_enforcer.h"
+#include "server/api/admission/quota_enforcer.h"
 #include "server/process/resource_limits.h"
 
 namespace quorate::server::duties {

@@ -1,7 +1,8 @@
 // PeriodicTasks: the timers that a running member drives.
 //
-//   every member   ends the streams that require a leader when there is none (api/leader_watch.h),
-//                  and follows the quotas (api/quota_enforcer.h) and its memory limit
+//   every member   ends the streams that require a leader when there is none
+//   (api/admission/leader_watch.h),
+//                  and follows the quotas (api/admission/quota_enforcer.h) and its memory limit
 //   the leader     keeps the cluster version (cluster_version.h), and compacts the history if asked
 //                  to (auto_compaction.h)
 //
@@ -12,8 +13,8 @@
 
 #include "foundation/io/clock.h"
 #include "foundation/net/event_loop.h"
+#include "server/api/admission/leader_watch.h"
 #include "server/api/context.h"
-#include "server/api/leader_watch.h"
 #include "server/duties/auto_compaction.h"
 #include "server/duties/cluster_version.h"
 #include "server/peerclient/peer_client.h"

@@ -16,7 +16,7 @@
 #include "foundation/http/http_server.h"
 #include "foundation/proto/queue.h"
 #include "proto/rpc.pb.h"
-#include "server/api/inner_call.h"
+#include "server/api/coordination/inner_call.h"
 #include "server/etcd2/form.h"
 #include "server/etcd2/key_path.h"
 #include "server/etcd2/key_response.h"

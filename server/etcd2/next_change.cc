@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "server/api/inner_call.h"
+#include "server/api/coordination/inner_call.h"
 #include "server/etcd2/key_response.h"
 
 namespace quorate::server::etcd2 {

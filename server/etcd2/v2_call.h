@@ -1,4 +1,4 @@
-// V2Call: adapts an HTTP request as the outer call of KV requests (api/inner_call.h).
+// V2Call: adapts an HTTP request as the outer call of KV requests (api/coordination/inner_call.h).
 //
 // The client has the same permissions as over gRPC. A certificate identifies its user, or the
 // Authorization header carries a v3 token. The v2 API's basic authentication is rejected while

@@ -146,7 +146,7 @@ tables() {
     ! grep -qrF "\"$field\"" server/api || complain "$DIFFERENCES: /metrics has $field"
   done
   local code page
-  code=$(grep -ohE '\{"[A-Za-z]+", |(json|status)\["[A-Za-z]+"\]' server/api/info.cc server/listeners/tls_status.cc |
+  code=$(grep -ohE '\{"[A-Za-z]+", |(json|status)\["[A-Za-z]+"\]' server/api/monitoring/info.cc server/listeners/tls_status.cc |
     grep -oE '"[A-Za-z]+"' | tr -d '"' |
     grep -vxE 'etcdserver|etcdcluster|storage|quorate' | sort -u)
   page=$(grep -oE '^\| `[A-Za-z]+` \|' docs/reference/status-endpoint.md | tr -d '|` ' | sort -u; printf 'member\nalarm\n')

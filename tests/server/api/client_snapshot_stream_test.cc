@@ -1,5 +1,5 @@
 // ClientSnapshotStream: sending a snapshot to a fast, slow or stalled client.
-#include "server/api/client_snapshot_stream.h"
+#include "server/api/admin/client_snapshot_stream.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // What other members ask about the members.
-#include "server/api/cluster_service.h"
+#include "server/api/admin/cluster_service.h"
 
 #include <deque>
 
-#include "server/api/components.h"
+#include "server/api/admission/components.h"
 #include "server/auth/tokens.h"
 #include "server/storage/batch.h"
 #include "tests/server/api/later_environment.h"

@@ -1,7 +1,7 @@
-#include "server/api/draining.h"
+#include "server/api/admission/draining.h"
 
 #include "proto/health.pb.h"
-#include "server/api/health_service.h"
+#include "server/api/admin/health_service.h"
 #include "tests/server/api/whole_member.h"
 
 namespace quorate::server::api {

@@ -1,4 +1,4 @@
-#include "server/api/election_service.h"
+#include "server/api/coordination/election_service.h"
 
 #include <optional>
 

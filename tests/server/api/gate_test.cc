@@ -1,9 +1,9 @@
-#include "server/api/gate.h"
+#include "server/api/admission/gate.h"
 
 #include "proto/rpc.pb.h"
-#include "server/api/auth_service.h"
-#include "server/api/components.h"
-#include "server/api/kv_service.h"
+#include "server/api/admin/auth_service.h"
+#include "server/api/admission/components.h"
+#include "server/api/kv/kv_service.h"
 #include "tests/server/api/test_call.h"
 #include "tests/server/node/waiting_node.h"
 #include "tests/sim/clock.h"

@@ -1,7 +1,7 @@
-#include "server/api/health_service.h"
+#include "server/api/admin/health_service.h"
 
 #include "proto/health.pb.h"
-#include "server/api/components.h"
+#include "server/api/admission/components.h"
 #include "tests/server/api/test_call.h"
 #include "tests/server/node/waiting_node.h"
 #include "tests/sim/clock.h"

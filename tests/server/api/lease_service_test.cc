@@ -1,13 +1,13 @@
-#include "server/api/lease_service.h"
+#include "server/api/coordination/lease_service.h"
 
 #include <optional>
 
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
-#include "server/api/components.h"
-#include "server/api/leader_watch.h"
-#include "server/api/lease_renewal.h"
-#include "server/api/stream_throttle.h"
+#include "server/api/admission/components.h"
+#include "server/api/admission/leader_watch.h"
+#include "server/api/admission/stream_throttle.h"
+#include "server/api/coordination/lease_renewal.h"
 #include "server/storage/batch.h"
 #include "server/storage/memory_backend.h"
 #include "tests/server/api/client_stream.h"

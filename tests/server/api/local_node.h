@@ -11,7 +11,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
-#include "server/api/components.h"
+#include "server/api/admission/components.h"
 #include "server/api/context.h"
 #include "server/apply/applier.h"
 #include "server/node/node.h"

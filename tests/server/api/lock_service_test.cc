@@ -1,7 +1,7 @@
-#include "server/api/lock_service.h"
+#include "server/api/coordination/lock_service.h"
 
-#include "server/api/quota_enforcer.h"
-#include "server/api/quota_report.h"
+#include "server/api/admission/quota_enforcer.h"
+#include "server/api/monitoring/quota_report.h"
 #include "tests/server/api/queue_fixture.h"
 
 namespace quorate::server::api {

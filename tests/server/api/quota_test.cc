@@ -1,7 +1,8 @@
 #include <gmock/gmock.h>
 
-#include "server/api/quota_enforcer.h"
-#include "server/api/quota_report.h"
+#include "server/api/admission/quota_enforcer.h"
+#include "server/api/admission/space.h"
+#include "server/api/monitoring/quota_report.h"
 #include "tests/server/api/whole_member.h"
 
 namespace quorate::server::api {

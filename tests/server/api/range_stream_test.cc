@@ -1,4 +1,4 @@
-#include "server/api/range_stream.h"
+#include "server/api/kv/range_stream.h"
 
 #include <google/protobuf/text_format.h>
 

@@ -1,10 +1,10 @@
-#include "server/api/watch_service.h"
+#include "server/api/kv/watch_service.h"
 
 #include <optional>
 
 #include "foundation/net/event_loop.h"
 #include "proto/rpc.pb.h"
-#include "server/api/components.h"
+#include "server/api/admission/components.h"
 #include "tests/server/api/later_environment.h"
 #include "tests/server/node/waiting_node.h"
 #include "tests/server/watch/fixture.h"

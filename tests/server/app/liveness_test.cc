@@ -1,8 +1,8 @@
 // The liveness probe of a member that is installing a snapshot.
 #include <gtest/gtest.h>
 
-#include "server/api/components.h"
-#include "server/api/health.h"
+#include "server/api/admission/components.h"
+#include "server/api/monitoring/health.h"
 #include "tests/server/etcd2/test_exchange.h"
 #include "tests/server/node/waiting_node.h"
 

@@ -5,10 +5,10 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
-#include "server/api/auth_service.h"
-#include "server/api/cluster_service.h"
-#include "server/api/kv_service.h"
-#include "server/api/maintenance_service.h"
+#include "server/api/admin/auth_service.h"
+#include "server/api/admin/cluster_service.h"
+#include "server/api/admin/maintenance_service.h"
+#include "server/api/kv/kv_service.h"
 #include "server/snapshot/content_hash.h"
 
 namespace quorate::sim::cluster {
@@ -44,7 +44,7 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limit
   server::api::RegisterAuth(router_, context_);
 }
 
-// Repeats the checks of api/health.cc, which need an HTTP request.
+// Repeats the checks of api/monitoring/health.cc, which need an HTTP request.
 void MemberApi::CheckReady(std::function<void(bool ready)> done) {
   if (member_.driver().is_learner() || context_.Raised(server::apply::AlarmKind::kCorrupt)) {
     return done(false);

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "server/api/components.h"
+#include "server/api/admission/components.h"
 #include "server/api/context.h"
 #include "server/rpc/router.h"
 #include "tests/sim/cluster/member.h"

@@ -1,0 +1,33 @@
+#include "server/api/admission/leader_watch.h"
+
+#include <utility>
+
+namespace quorate::server::api {
+
+void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, std::function<void()> end) {
+  if (stream->metadata("hasleader") != "true") return;
+  MutexLock lock(mutex_);
+  std::erase_if(streams_, [](const Watched& watched) { return watched.stream.expired(); });
+  streams_.push_back({stream, std::move(end)});
+}
+
+bool LeaderWatch::RefusesStreams(const Context& context) {
+  return context.node->leader() == MemberId{} &&
+         *context.polls_without_leader >= kPollsUntilRefusal;
+}
+
+void LeaderWatch::Poll() {
+  std::vector<Watched> ended;
+  {
+    MutexLock lock(mutex_);
+    if (context_.node->leader() != MemberId{}) {
+      *context_.polls_without_leader = 0;
+      return;
+    }
+    if (++*context_.polls_without_leader < kPollsWithoutLeaderMax) return;
+    ended.swap(streams_);
+  }
+  for (const Watched& watched : ended) watched.end();
+}
+
+}  // namespace quorate::server::api
