@@ -29,7 +29,9 @@ class Pool::Grant final : public Reservation {
   Grant(const Grant&) = delete;
   Grant& operator=(const Grant&) = delete;
 
-  WantedBy wanted_by() const override { return pool_->WhoWants(*this); }
+  bool IsWanted(std::optional<std::uint64_t> ignored_connection) const override {
+    return pool_->IsWanted(*this, ignored_connection);
+  }
 
  private:
   friend Pool;
@@ -146,20 +148,17 @@ void Pool::Release(const Grant& grant) {
   Dispatch();
 }
 
-Reservation::WantedBy Pool::WhoWants(const Grant& grant) const {
-  using enum Reservation::WantedBy;
+bool Pool::IsWanted(const Grant& grant, std::optional<std::uint64_t> ignored) const {
   const MutexLock lock(mutex_);
-  const Client holder = grant.client_;
-  if (grant.charged_) return Crowds(holder.flow) ? kOthers : kNobody;
-  const Account& account = accounts_.at(holder.flow);
-  const std::size_t own_waiters = account.waiters.count(holder.connection);
-  if (exhausted_ || (grant.oversized() && usage_.waiting > own_waiters)) return kOthers;
+  const Client owner = grant.client_;
+  if (exhausted_) return true;
+  if (grant.charged_) return Crowds(owner.flow);
+  const Account& account = accounts_.at(owner.flow);
+  if (grant.oversized()) return usage_.waiting > (ignored ? account.waiters.count(*ignored) : 0);
   // A connection that holds more waits because of its own share.
-  for (const std::uint64_t other : account.waiters.turns()) {
-    if (other != holder.connection && account.HeldBy(other) <= account.HeldBy(holder.connection))
-      return kOthers;
-  }
-  return own_waiters > 0 ? kOwnConnection : kNobody;
+  return std::ranges::any_of(account.waiters.turns(), [&](std::uint64_t connection) {
+    return connection != ignored && account.HeldBy(connection) <= account.HeldBy(owner.connection);
+  });
 }
 
 void Pool::Schedule(Flow flow) {

@@ -33,9 +33,8 @@ namespace quorate::server::budget {
 class Reservation {
  public:
   virtual ~Reservation() = default;
-  // Whose requests wait for these bytes.
-  enum class WantedBy : std::uint8_t { kNobody, kOwnConnection, kOthers };
-  virtual WantedBy wanted_by() const = 0;
+  // Whether a request waits for these bytes. Those of the ignored connection do not count.
+  virtual bool IsWanted(std::optional<std::uint64_t> ignored_connection) const = 0;
 };
 using ReservationPtr = std::shared_ptr<const Reservation>;
 
@@ -102,7 +101,7 @@ class Pool : public std::enable_shared_from_this<Pool> {
   ReservationPtr Take(Client client, std::size_t bytes, bool charged = false)
       QUORATE_REQUIRES(mutex_);
   void Release(const Grant& grant);
-  Reservation::WantedBy WhoWants(const Grant& grant) const;
+  bool IsWanted(const Grant& grant, std::optional<std::uint64_t> ignored) const;
   void Schedule(Flow flow) QUORATE_REQUIRES(mutex_);
   void Dispatch();
   std::optional<Served> ServeNext();

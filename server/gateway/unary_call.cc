@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "foundation/base/etcd_errors.h"
 #include "server/gateway/error_response.h"
 #include "server/gateway/json_encoder.h"
 #include "server/gateway/string_source.h"
@@ -12,6 +13,8 @@
 
 namespace quorate::server::gateway {
 namespace {
+
+constexpr std::size_t kUncountedRequestBytesMax = 4096;
 
 class HttpUnary final : public HttpCall {
  public:
@@ -99,6 +102,11 @@ class HttpUnary final : public HttpCall {
     exchange().Respond(ErrorResponse(error));
   }
 
+  void DropCallbacks() override {
+    HttpCall::DropCallbacks();
+    parts_.clear();
+  }
+
   std::string request_;
   std::atomic<std::size_t> replied_bytes_{0};
   bool is_reserved_ = false;
@@ -130,6 +138,14 @@ class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
 }  // namespace
 
 void CallUnary(CallStart start, const rpc::UnaryHandler& handler, std::string request) {
+  if (start.request_memory == nullptr && request.size() > kUncountedRequestBytesMax) {
+    budget::Pool& pool = *start.memory->open_calls;
+    const budget::Client client =
+        budget::MakeClient("", start.exchange->connection().remote_address());
+    if (pool.IsCrowdedByFlow(client.flow))
+      return start.exchange->Respond(ErrorResponse(errors::TooManyRequests()));
+    start.request_memory = pool.Charge(client, 2 * request.size());  // the handler makes a copy
+  }
   auto call = std::make_shared<HttpUnary>(std::move(start), std::move(request));
   call->Begin();
   handler(std::make_shared<UnaryHandle>(std::move(call)));

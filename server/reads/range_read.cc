@@ -17,6 +17,8 @@ constexpr std::size_t kSmallReadBytesMax = std::size_t{256} << 10U;
 constexpr std::size_t kStages = 3;
 constexpr std::size_t kStageBytesMin = std::size_t{128} << 10U;
 constexpr std::size_t kStageBytesMax = std::size_t{4} << 20U;
+// No new work starts after a stop, so the last responses may take several times their pool.
+constexpr std::size_t kPoolsAtStop = 4;
 
 // A wide window keeps several disk reads in flight. Only the first quarter of the pool is spent on
 // that, so slow clients leave room for many more reads.
@@ -43,10 +45,9 @@ class RangeRead final : public Read {
   void Stop() override {
     if (response_ == nullptr || response_->taken_bytes() == 0) return;
     const std::size_t rest = response_->size() - response_->taken_bytes();
-    if (rest > member_.memory->oversized_bytes_max) return;
-    const budget::ReservationPtr memory = member_.memory->large_reads->TryReserve({}, rest);
-    if (memory == nullptr) return;
-    recipient_->Hold(memory);
+    budget::Pool& pool = *member_.memory->large_reads;
+    if (pool.usage().reserved_bytes + rest > kPoolsAtStop * pool.capacity()) return;
+    recipient_->Hold(pool.Charge({}, rest));
     unsent_ = nullptr;
     for (Progress progress = Progress::kMore; progress == Progress::kMore;) {
       mvcc::ReadBudget slice(mvcc::ReadBudget::kSlice);
@@ -127,12 +128,12 @@ class RangeRead final : public Read {
   // Detaching releases the index and the memory of a sort, if somebody is waiting for either.
   Result<Progress> WaitForClient(mvcc::ReadBudget& slice, const Wake& wake) {
     const budget::ReservationPtr sort = sort_memory_.get();
-    const bool holds_up_sorts =
-        sort != nullptr && sort->wanted_by() != budget::Reservation::WantedBy::kNobody;
+    const bool holds_up_sorts = sort != nullptr && sort->IsWanted(std::nullopt);
     if (!response_->holds_up_compaction() && !holds_up_sorts) return Wait();
     // It is for the benefit of others, so it does not use up this client's share.
+    const budget::Client owner{budget::kServerFlow, std::hash<const void*>()(this)};
     if (!Suffices(row_list_memory_, response_->detach_bytes()))
-      row_list_memory_ = {*member_.memory->large_reads, {}, response_->detach_bytes(), wake};
+      row_list_memory_ = {*member_.memory->large_reads, owner, response_->detach_bytes(), wake};
     if (row_list_memory_.waits()) return Wait();
     if (!TRY(response_->Detach(slice))) return Progress::kMore;
     if (const auto memory = row_list_memory_.get()) recipient_->Hold(memory);

@@ -30,6 +30,7 @@ class ConnectionMemory {
   // Whether another frame may be written now. If not, the transport's OnDrained follows.
   bool HasSocketRoom();
   void Close();
+  budget::Client client() const { return client_; }
 
  private:
   void ReleaseSocketBufferWhenIdle();

@@ -429,9 +429,9 @@ void H2Connection::SendData(H2Stream& stream, const std::uint8_t* frame_header,
 HeldMemory::Transfer H2Connection::OutputProgress(H2Stream& stream) const {
   const std::size_t buffered = transport_->buffered_bytes();
   const bool has_window = nghttp2_session_get_stream_remote_window_size(session_, stream.id()) > 0;
-  return {
-      .position = stream.answer().sent_bytes + (has_window ? data_bytes_ - buffered : 0),
-      .connection_reads = buffered == 0 && nghttp2_session_get_remote_window_size(session_) > 0};
+  const bool reads = buffered == 0 && nghttp2_session_get_remote_window_size(session_) > 0;
+  return {.position = stream.answer().sent_bytes + (has_window ? data_bytes_ - buffered : 0),
+          .paused_connection = reads ? std::nullopt : std::optional(memory_.client().connection)};
 }
 
 void H2Connection::NotifyWhenSent(std::shared_ptr<H2Stream> stream) {

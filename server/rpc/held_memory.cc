@@ -12,9 +12,14 @@ constexpr auto kIncompleteStallMax = std::chrono::minutes(10);
 
 }  // namespace
 
+// A refusal loses the result of a write, so the pool may overflow first. Meanwhile HeldMemory
+// resets the calls of those who do not read.
 Result<budget::ReservationPtr> ChargeReply(budget::Pool& pool, budget::Client client,
                                            std::size_t bytes) {
-  if (!pool.IsCrowdedByFlow(client.flow)) return pool.Charge(client, bytes);
+  const std::size_t held = pool.usage().reserved_bytes;
+  const bool fits = held == 0 || held + bytes <= 2 * pool.capacity();
+  const bool is_bystander = bytes <= pool.capacity() / 8 && !pool.IsCrowdedByFlow(client.flow);
+  if (fits || is_bystander) return pool.Charge(client, bytes);
   return Error{Code::kResourceExhausted,
                "the request was applied, but too many earlier responses are still unread"};
 }
@@ -50,9 +55,7 @@ void HeldMemory::Check() {
   stalled_ += stall_timeout_ / kChecksPerStall;
   if (!last_progress_ || !before || last_progress_->position != before->position) stalled_ = {};
   const auto is_wanted = [this](const auto& held) {
-    using enum budget::Reservation::WantedBy;
-    return held.second->wanted_by() >=
-           (last_progress_->connection_reads ? kOwnConnection : kOthers);
+    return held.second->IsWanted(last_progress_->paused_connection);
   };
   const bool in_the_way = stalled_ >= stall_timeout_ && std::ranges::any_of(held_, is_wanted);
   const bool abandoned = stalled_ >= kIncompleteStallMax && held_.back().first == kEndUnknown;

@@ -28,8 +28,9 @@ class HeldMemory {
  public:
   struct Transfer {
     std::uint64_t position = 0;  // changes when the client sends or reads
-    // If it reads nothing at all, its other calls gain nothing from the end of this one.
-    bool connection_reads = true;
+    // Set if the whole connection reads nothing. Its other calls gain nothing from the end of this
+    // one.
+    std::optional<std::uint64_t> paused_connection = std::nullopt;
   };
   // nullopt: nothing waits for the client.
   using Progress = std::function<std::optional<Transfer>()>;

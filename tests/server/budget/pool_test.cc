@@ -83,15 +83,15 @@ TEST_F(PoolTest, AnOversizedRequestIsNotStarved) {
 }
 
 TEST_F(PoolTest, MemoryIsWantedByItsOwnFlowOrWhenThePoolIsExhausted) {
-  using enum Reservation::WantedBy;
   Ask(1, 150);
   Ask(2, 400, 2, /*connection=*/1);
-  EXPECT_EQ(running_.at(1)->wanted_by(), kOwnConnection);
+  EXPECT_TRUE(running_.at(1)->IsWanted(7)) << "another connection may share the reservation";
+  EXPECT_FALSE(running_.at(1)->IsWanted(1));
   Ask(2, 400);
-  EXPECT_EQ(running_.at(1)->wanted_by(), kOthers);
-  EXPECT_EQ(running_.at(0)->wanted_by(), kNobody);
+  EXPECT_TRUE(running_.at(1)->IsWanted(1));
+  EXPECT_FALSE(running_.at(0)->IsWanted({}));
   Ask(3, 500);
-  EXPECT_EQ(running_.at(0)->wanted_by(), kOthers);
+  EXPECT_TRUE(running_.at(0)->IsWanted({}));
 }
 
 TEST_F(PoolTest, CancelledRequestsBlockNobodyAndDoNotPileUp) {

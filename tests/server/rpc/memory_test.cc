@@ -159,12 +159,13 @@ TEST_F(CallMemoryTest, TooManyOpenCallsAreRefusedButRunningCallsAndOtherConnecti
 
 TEST_F(CallMemoryTest, UnreadResponsesToWritesAreLimitedForTheirUserAlone) {
   const ServerOptions options = Options(std::chrono::minutes(1));
-  options.memory.write_responses->Resize(4U << 20U);
+  options.memory.write_responses->Resize(1'900'000);
   const auto router = std::make_shared<Router>();
   std::atomic<char> user{'a'};
   router->IdentifyUsers([&](std::string_view, const auto&) { return std::string(1, user); });
-  router->Unary("/test.Echo/Unary",
-                [](const auto& call) { call->Reply(std::string(1'900'000, 'x')); });
+  router->Unary("/test.Echo/Unary", [](const auto& call) {
+    call->Reply(std::string(call->request().empty() ? 100'000 : 1'900'000, 'x'));
+  });
   const RpcHarness harness(options, router);
   const RawClient stuck(harness);
   stuck.Greet();
