@@ -73,7 +73,7 @@ ClientApi::ClientApi(const Parts& parts)
                                     .peer_tls = parts.tls.to_peers,
                                     .election_timeout = parts.election_timeout,
                                     .may_drain = parts.drain_clients});
-  Register(*parts.ports, *parts.counters, parts.tls);
+  Register(*parts.ports, *parts.counters, parts.tls, parts.request_timeout);
   if (parts.gateway) RegisterGateway(*parts.ports, *parts.gateway);
   RegisterEtcd2(*parts.ports, parts.discovery_service);
 }
@@ -94,11 +94,12 @@ void ClientApi::Stop() {
 }
 
 void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
-                         const listeners::MemberTls& tls) {
+                         const listeners::MemberTls& tls,
+                         std::chrono::nanoseconds request_timeout) {
   rpc::Router& router = ports.client_router();
   router.IdentifyUsers(std::bind_front(&api::FindUser, std::cref(context_)));
   api::RegisterKv(router, context_);
-  api::RegisterLease(router, context_, leader_watch_);
+  api::RegisterLease(router, context_, leader_watch_, request_timeout);
   api::RegisterCluster(router, context_);
   api::RegisterMaintenance(router, context_);
   api::RegisterWatch(router, context_, leader_watch_);

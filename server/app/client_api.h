@@ -74,7 +74,7 @@ class ClientApi {
 
  private:
   void Register(listeners::Ports& ports, const api::Counters& counters,
-                const listeners::MemberTls& tls);
+                const listeners::MemberTls& tls, std::chrono::nanoseconds request_timeout);
   void RegisterGateway(listeners::Ports& ports, gateway::Options options);
   void RegisterEtcd2(listeners::Ports& ports, bool discovery_service);
 

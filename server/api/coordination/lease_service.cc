@@ -195,7 +195,8 @@ void Leases(const Context& context, CallPtr call,
 
 }  // namespace
 
-void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch) {
+void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch,
+                   std::chrono::nanoseconds request_timeout) {
   const Gate gate(router, context, "etcdserverpb.Lease");
   gate.Unary<Grant>("LeaseGrant", Served::kByVoters, Needs::kUser);
   gate.Unary<Revoke>("LeaseRevoke", Served::kByVoters, Needs::kUser);
@@ -203,7 +204,7 @@ void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& lea
   gate.Unary<Leases>("LeaseLeases", Served::kByVoters, Needs::kUser);
   gate.Stream(
       "LeaseKeepAlive", Served::kByVoters,
-      [&context, &leader_watch, forwarder = std::make_shared<RenewalForwarder>()](
+      [&context, &leader_watch, forwarder = std::make_shared<RenewalForwarder>(request_timeout)](
           const StreamPtr& stream) { ServeKeepAlives(context, leader_watch, *forwarder, stream); });
 }
 

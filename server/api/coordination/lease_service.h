@@ -14,7 +14,8 @@
 
 namespace quorate::server::api {
 
-void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch);
+void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch,
+                   std::chrono::nanoseconds request_timeout = std::chrono::seconds(7));
 
 // The leader's side of a peer path: the body of the answer, or an error. kNotFound becomes
 // HTTP 404; "not a primary lessor" means that another member leads. `done` is called on the

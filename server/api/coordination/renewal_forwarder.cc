@@ -34,7 +34,7 @@ Result<std::int64_t> TtlInSingleAnswer(const Result<std::string>& body) {
 }  // namespace
 
 void RenewalForwarder::Forward(const State& state, LeaseId lease, Done done) {
-  waiting_.push_back({lease, std::move(done)});
+  waiting_.push_back({lease, std::move(done), state.clock->Now() + timeout_});
   if (std::exchange(send_posted_, true)) return;
   state.OnLoop([this](const State& later) {  // after the other renewals of this turn
     send_posted_ = false;
@@ -85,12 +85,9 @@ void RenewalForwarder::Receive(const State& state, std::uint64_t number,
     Requeue(request);
   } else {
     for (std::size_t i = 0; i < request.renewals.size(); ++i) {
+      if (!request.renewals[i].done) continue;
       request.renewals[i].done(request.is_batch ? TtlInBatch(body, i) : TtlInSingleAnswer(body));
     }
-  }
-  // No leader has answered for a whole request timeout. The others need not wait that long again.
-  if (!body.ok() && body.error().code == Code::kUnavailable) {
-    for (const Renewal& renewal : std::exchange(waiting_, {})) renewal.done(body.error());
   }
   SendWaiting(state);
 }
@@ -98,6 +95,21 @@ void RenewalForwarder::Receive(const State& state, std::uint64_t number,
 void RenewalForwarder::Requeue(Request& request) {
   waiting_.insert(waiting_.begin(), std::make_move_iterator(request.renewals.begin()),
                   std::make_move_iterator(request.renewals.end()));
+}
+
+void RenewalForwarder::FailOverdue(const State& state) {
+  std::vector<Done> overdue;
+  const auto collect = [&overdue, now = state.clock->Now()](auto& renewals) {
+    for (Renewal& renewal : renewals) {
+      if (renewal.done && renewal.deadline <= now)
+        overdue.push_back(std::exchange(renewal.done, nullptr));
+    }
+  };
+  for (auto& [number, request] : in_flight_) collect(request.renewals);
+  collect(waiting_);
+  std::erase_if(waiting_, [](const Renewal& renewal) { return !renewal.done; });
+  for (const Done& done : overdue)
+    done(state.node->leader() == MemberId{} ? errors::NoLeader() : errors::TimedOut());
 }
 
 void RenewalForwarder::WatchLeader(const State& state) {
@@ -111,6 +123,7 @@ void RenewalForwarder::WatchLeader(const State& state) {
       Requeue(request->second);
       in_flight_.erase(request);
     }
+    FailOverdue(state);
     SendWaiting(state);
   });
 }

@@ -4,6 +4,9 @@
 // lease. When the leader changes, unanswered renewals go to the new one at once: the old one may
 // hang.
 //
+// A renewal fails after its own timeout, as on etcd. Patroni takes an earlier error as fatal, and
+// Node's client tries no other member before the error.
+//
 // Ownership: must outlive the tasks of the loop.
 // Thread: the raft+apply loop.
 #pragma once
@@ -24,12 +27,15 @@ class RenewalForwarder {
  public:
   // Gets the leader's result (lease_renewal.h), or an error of Environment::AskLeader.
   using Done = std::function<void(const Result<std::int64_t>&)>;
+  explicit RenewalForwarder(std::chrono::nanoseconds timeout) : timeout_(timeout) {}
+
   void Forward(const State& state, LeaseId lease, Done done);
 
  private:
   struct Renewal {
     LeaseId lease;
-    Done done;
+    Done done;  // null once it has timed out
+    io::Clock::Instant deadline;
   };
   struct Request {
     MemberId leader;
@@ -42,7 +48,9 @@ class RenewalForwarder {
   void Receive(const State& state, std::uint64_t number, const Result<std::string>& body);
   void Requeue(Request& request);
   void WatchLeader(const State& state);
+  void FailOverdue(const State& state);
 
+  const std::chrono::nanoseconds timeout_;
   std::deque<Renewal> waiting_;
   std::map<std::uint64_t, Request> in_flight_;
   std::uint64_t last_number_ = 0;

@@ -335,6 +335,26 @@ TEST_F(KeepAliveStreamTest, ANewLeaderGetsTheRenewalsThatTheOldOneHasNotAnswered
   EXPECT_EQ(Answers(*stream), "7=10 ");
 }
 
+TEST_F(KeepAliveStreamTest, EachRenewalFailsAfterItsOwnTimeout) {
+  lessor_.Demote();
+  const auto earlier = Open(false);
+  for (int batch = 0; batch < 4; ++batch) Renew(*earlier, {7});
+  clock_.Advance(seconds(5));
+  const auto later = Open(false);
+  Renew(*later, {7});
+  ASSERT_EQ(environment_.questions.size(), 4U);
+  clock_.Advance(seconds(2));
+  environment_.questions.at(0).answer(errors::NoLeader());
+  environment_.RunLater();
+  EXPECT_TRUE(earlier->end.has_value());
+  ASSERT_FALSE(later->end.has_value());
+  clock_.Advance(seconds(5));
+  environment_.RunLater();
+  EXPECT_TRUE(later->end.has_value()) << "although its batch has waited only 5 s";
+  AnswerQuestion(4);
+  EXPECT_EQ(Answers(*later), "");
+}
+
 // A leader with a slow disk listed the keys of a lease whose revocation a client had seen at a
 // follower.
 TEST(LeaseTimeToLiveTest, TheLeaderFirstAppliesWhatIsCommitted) {
