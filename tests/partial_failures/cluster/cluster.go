@@ -32,10 +32,11 @@ type Cluster struct {
 	Members []*Member
 	TLS     *tls.Config // for clients; nil without TLS
 
-	options Options
-	relays  []*relay
-	links   sync.Map
-	proxies atomic.Int64
+	options      Options
+	relays       []*relay
+	links        sync.Map
+	socketOwners socketOwners
+	proxies      atomic.Int64
 }
 
 // The member with index i listens on these ports plus i.

@@ -1,12 +1,6 @@
 package cluster
 
 import (
-	"encoding/binary"
-	"fmt"
-	"net"
-	"os"
-	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,31 +39,4 @@ func (c *Cluster) Heal() {
 	for _, member := range c.Members {
 		member.Disk.heal()
 	}
-}
-
-// findCaller returns the member that has opened the connection, or nil. All members connect from one address, and TLS
-// hides their headers, so it looks for the process that has the socket.
-func (c *Cluster) findCaller(conn net.Conn) *Member {
-	table, _ := os.ReadFile("/proc/net/tcp")
-	_, row, _ := strings.Cut(string(table), kernelAddress(conn.RemoteAddr())+" "+kernelAddress(conn.LocalAddr()))
-	row, _, _ = strings.Cut(row, "\n")
-	const inodeColumn = 6 // after the addresses
-	columns := strings.Fields(row)
-	if len(columns) <= inodeColumn {
-		return nil
-	}
-	for _, member := range c.Members {
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", member.pid.Load()))
-		for _, file := range files {
-			if target, _ := os.Readlink(file); target == "socket:["+columns[inodeColumn]+"]" {
-				return member
-			}
-		}
-	}
-	return nil
-}
-
-func kernelAddress(address net.Addr) string {
-	tcp := address.(*net.TCPAddr)
-	return fmt.Sprintf("%08X:%04X", binary.NativeEndian.Uint32(tcp.IP.To4()), tcp.Port)
 }
