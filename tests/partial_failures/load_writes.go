@@ -61,6 +61,7 @@ type writers struct {
 	valueBytes int
 	pause      time.Duration // after each put
 	minimum    int           // puts of all writers together
+	separate   bool          // each has its own connection instead
 }
 
 func (w writers) start(r *run) error {
@@ -68,6 +69,10 @@ func (w writers) start(r *run) error {
 	for first, member := range r.cluster.Members {
 		conn := r.newGreedyConn(member)
 		for i := first; i < w.count; i += len(r.cluster.Members) {
+			conn := conn
+			if w.separate {
+				conn = r.newGreedyConn(member)
+			}
 			r.greedy.repeat(w.pause, func(context.Context) { _ = r.put(conn, i, w.valueBytes, puts) })
 		}
 	}

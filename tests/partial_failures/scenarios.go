@@ -110,7 +110,8 @@ var loadScenarios = []scenario{
 		prepare:     []step{fill(listPrefix, listBytes)},
 		load: []step{
 			stuckWatchers(fromNow),
-			writers{count: 64, valueBytes: MB, minimum: 64}.start,
+			// The connections of one address take turns. On three, these writers would hardly get one beside 600 others.
+			writers{count: 64, valueBytes: MB, minimum: 64, separate: true}.start,
 			listers{count: 24, minimum: 3}.start,
 			// Behind the same client's other writes, these calls may all be closed before their turn.
 			on(follower, openCalls{}.start),
