@@ -5,6 +5,9 @@ metadata:
 spec:
   replicas: 3
   version: 0.5.0
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
   storage: {size: 1Gi}
   auth: {enabled: true}
   # Add this once the cluster has formed. After a prune, it then resumes on its volumes.
