@@ -36,7 +36,7 @@ void Driver::Write(raft::Effects& effects) {
   write.entries = std::move(effects.entries);
   write.hard_state = writes_.TakeHardState();
   write.number = effects.write_number;
-  write.lone = IsLone(write);
+  write.lone = IsLone(write) && !state_machine_.HasLeases();
   if (!writes_.running()) batch_policy_.NoteWriting(now_);
   writes_.NoteSubmitted(effects.write_number, now_);
   QUORATE_CRASH_SITE("node.before_submit");

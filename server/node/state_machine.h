@@ -82,6 +82,9 @@ class StateMachine {
 
   // True while the disk is nearly full: the driver then releases the log more often.
   virtual bool ShortOfSpace() const { return false; }
+  // True while any lease exists. The loop forwards renewals, so it must then not risk a sync that
+  // hangs (log_writer.h).
+  virtual bool HasLeases() const { return false; }
   // About the size of a snapshot. The larger it is, the more log is kept to avoid sending one.
   virtual std::uint64_t DatabaseBytes() const { return 0; }
   // True if a new member must not replay the log from its beginning. After a downgrade, an older

@@ -107,6 +107,7 @@ class Machine final : public node::StateMachine {
   Status Commit() override;
   Status StartFlush() override;
   LogIndex FlushedIndex() const override;
+  bool HasLeases() const override { return lessor_.size() > 0; }
   bool ShortOfSpace() const override { return applier_->quota().disk_scarce(); }
   std::uint64_t DatabaseBytes() const override { return applier_->quota().used(); }
   bool NewMembersNeedSnapshot() const override { return cluster_.roster()->has_had_downgrade; }
