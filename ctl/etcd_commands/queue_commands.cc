@@ -49,6 +49,15 @@ struct Turn {
   etcdserverpb::RangeResponse key;  // as returned by the server
 };
 
+// A key that stays would block the others until its lease expires, so a signal does not end this.
+Status Leave(const Turn& turn) {
+  const auto while_held = [&turn]() -> Status {
+    if (turn.lease->lost()) return Error{Code::kFailedPrecondition, "session is expired"};
+    return {};
+  };
+  return etcdclient::RepeatDuringOutage(while_held, [&turn] { return turn.place->Leave(); });
+}
+
 Result<Turn> AwaitTurn(cli::Session& session, etcdclient::Client& client, const std::string& name,
                        const std::string& value, std::chrono::seconds ttl) {
   Turn turn;
@@ -56,7 +65,9 @@ Result<Turn> AwaitTurn(cli::Session& session, etcdclient::Client& client, const 
   turn.place = std::make_unique<etcdclient::Place>(
       TRY(etcdclient::Place::Take(client, name, turn.lease->id(), value)));
   const auto go_on = WhileLeaseIsHeld(session, *turn.lease);
-  turn.key = TRY(turn.place->AwaitFront(go_on));
+  auto front = turn.place->AwaitFront(go_on);
+  if (session.Interrupted()) TRY(Leave(turn));
+  turn.key = TRY(std::move(front));
   TRY(go_on());
   return turn;
 }
@@ -67,7 +78,7 @@ cli::Exit Keep(cli::Session& session, Turn& turn, const std::string& lost) {
   while (!session.doors().interrupted(kLeaseCheck)) {
     if (turn.lease->lost()) return cli::Exit::Fail(cli::kExitError, lost);
   }
-  const Status left = turn.place->Leave();
+  const Status left = Leave(turn);
   return left.ok() ? cli::Exit::Ok() : cli::Exit::Failed(left.error());
 }
 
@@ -75,8 +86,7 @@ cli::Exit RunLocked(cli::Session& session, Turn& turn, const std::vector<std::st
   const int code = session.doors().run(
       command, {{"ETCD_LOCK_KEY", turn.place->key()},
                 {"ETCD_LOCK_REV", std::to_string(turn.key.header().revision())}});
-  const Status left = etcdclient::RepeatDuringOutage(WhileLeaseIsHeld(session, *turn.lease),
-                                                     [&] { return turn.place->Leave(); });
+  const Status left = Leave(turn);
   if (code != 0) return cli::Exit::Fail(code, "exit status " + std::to_string(code));
   return left.ok() ? cli::Exit::Ok() : cli::Exit::Failed(left.error());
 }

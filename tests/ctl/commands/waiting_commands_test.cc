@@ -192,15 +192,18 @@ TEST_F(CommandOutageTest, WatchesLeasesLocksAndElectionsContinue) {
   ASSERT_TRUE(AwaitOutput("job", "running") && AwaitOutput("observer", "ann"));
   const auto waiter = Begin("waiter", ours_, {"lock", "jobs", "--ttl=600", "echo", "mine"});
   const auto candidate = Begin("candidate", ours_, {"elect", "chief", "bob"});
-  ASSERT_TRUE(AwaitKeys("jobs/", 2) && AwaitKeys("chief/", 2));
+  const auto quitter = Begin("quitter", ours_, {"lock", "jobs", "--ttl=600"});
+  ASSERT_TRUE(AwaitKeys("jobs/", 3) && AwaitKeys("chief/", 2));
 
   etcd_->Kill();
+  quitter->Signal(SIGINT);
   unlink(PathOf("job").c_str());  // the job ends, and cannot release its lock yet
   AwaitCallTimeout();
   Restart();
 
   ASSERT_EQ(job->Wait(), 0);
   EXPECT_TRUE(AwaitOutput("waiter", "mine")) << Output("waiter");
+  EXPECT_TRUE(AwaitKeys("jobs/", 0)) << Output("quitter");
   ASSERT_EQ(Ctl({"put", "k", "after"}).exit, 0);
   EXPECT_TRUE(AwaitOutput("watch", "before\nPUT\nk\nafter\n")) << Output("watch");
   EXPECT_TRUE(AwaitOutput("lease", "TTL(600)\nlease ") && lease->Running()) << Output("lease");
