@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -9,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -29,6 +31,14 @@ var (
 	quietHost  = &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
 	greedyHost = &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 )
+
+// crowdedHost is greedyHost with small send buffers. Hundreds of large requests that wait in the kernel would exhaust
+// its TCP memory, and it would drop the packets of members and quiet clients too.
+var crowdedHost = &net.Dialer{LocalAddr: greedyHost.LocalAddr, Control: func(_, _ string, conn syscall.RawConn) error {
+	var err error
+	controlErr := conn.Control(func(fd uintptr) { err = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_SNDBUF, 128<<10) })
+	return errors.Join(controlErr, err)
+}}
 
 // The HTTP/2 window of a stream that is not read. The rest of its data stays with the server.
 const stuckWindowBytes = 64 << 10

@@ -16,8 +16,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/mem"
-
-	"quorate.dev/tests/partial_failures/cluster"
 )
 
 // The writers overwrite 100 keys, which the stuck watchers watch.
@@ -85,7 +83,7 @@ func jsonWriters(count int) step {
 		puts := r.addGoal("puts", count/2)
 		body, err := json.Marshal(map[string][]byte{"key": []byte(writePrefix), "value": randomValue(MB)})
 		for i := range count {
-			client, url := r.newHTTPClient(greedyHost), r.cluster.Members[i%len(r.cluster.Members)].ClientURL+"/v3/kv/put"
+			client, url := r.newHTTPClient(crowdedHost), r.cluster.Members[i%len(r.cluster.Members)].ClientURL+"/v3/kv/put"
 			put := func(ctx context.Context) error {
 				request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 				if err == nil {
@@ -101,21 +99,6 @@ func jsonWriters(count int) step {
 		}
 		return err
 	}
-}
-
-// openCalls keeps 10,000 puts of 100 kB in flight on one member. Their first 64 KiB exceed its memory, so it may close
-// connections.
-type openCalls struct{ minimum int }
-
-func (o openCalls) start(r *run, member *cluster.Member) error {
-	puts := r.addGoal("puts", o.minimum)
-	for range 20 {
-		conn := r.newGreedyConn(member)
-		for i := range 500 {
-			r.greedy.repeat(0, func(context.Context) { _ = r.put(conn, i, 100*kB, puts) })
-		}
-	}
-	return nil
 }
 
 // setQuota limits each first path segment. To etcd this is an ordinary key.
@@ -153,11 +136,16 @@ func (putCodec) Marshal(message any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{mem.SliceBuffer(head), mem.SliceBuffer(put.Value)}, err
 }
 
+func putOnce(ctx context.Context, conn *greedyConn, key, valueBytes int) error {
+	request := &pb.PutRequest{Key: fmt.Append(nil, writePrefix, key%writeKeys), Value: randomValue(valueBytes)}
+	_, err := pb.NewKVClient(conn.ClientConn).Put(ctx, request, grpc.ForceCodecV2(putCodec{}))
+	return err
+}
+
 // put fails only when the load ends.
 func (r *run) put(conn *greedyConn, key, valueBytes int, puts *goal) error {
-	request := &pb.PutRequest{Key: fmt.Append(nil, writePrefix, key%writeKeys), Value: randomValue(valueBytes)}
 	return r.retryGreedy("a put", func(ctx context.Context) error {
-		_, err := pb.NewKVClient(conn.ClientConn).Put(ctx, request, grpc.ForceCodecV2(putCodec{}))
+		err := putOnce(ctx, conn, key, valueBytes)
 		if err == nil {
 			puts.Add(1)
 		}

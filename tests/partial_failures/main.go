@@ -52,6 +52,9 @@ type scenarioList []scenario
 func main() {
 	log.SetFlags(0)
 	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
+	if len(os.Args) > 2 && os.Args[1] == openCallsCommand {
+		log.Fatal(runOpenCallsClient(os.Args[2], os.Args[3:]...))
+	}
 	selected, err := parseCommandLine()
 	if err != nil {
 		log.Print(err)

@@ -21,6 +21,11 @@ func makeCertificates(dir string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	return LoadCertificates(dir)
+}
+
+// LoadCertificates returns the clients' settings from the directory of a cluster.
+func LoadCertificates(dir string) (*tls.Config, error) {
 	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "member.crt"), filepath.Join(dir, "member.key"))
 	if err != nil {
 		return nil, err

@@ -68,6 +68,8 @@ func Start(options Options) (*Cluster, error) {
 	return c, nil
 }
 
+func (c *Cluster) Dir() string { return c.options.Dir }
+
 func memberName(i int) string { return fmt.Sprintf("m%d", i+1) }
 
 func (c *Cluster) startMember(i int) error {
