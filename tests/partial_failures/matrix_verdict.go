@@ -15,7 +15,10 @@ type exception struct {
 	reason      string
 }
 
-var exceptions = []exception{}
+var exceptions = []exception{
+	{"cut-one", "node-all", []asset{assetLease, assetLock},
+		"after a renewal times out, the library picks a random endpoint, which can be the same; this also happens on etcd"},
+}
 
 // A comparison has the results of one fault.
 type comparison struct {
