@@ -196,7 +196,8 @@ int RunOperator(const config::Options& options) {
                                    : !options.pod_namespace.empty() ? options.pod_namespace
                                                                     : connection->ns;
   wiring_options.connect = [](etcdclient::Options client) {
-    client.metadata["quorate-operator"] = "true";  // for read-only members (api/read_only.h)
+    client.metadata["quorate-operator"] =
+        "true";  // for read-only members (api/admission/read_only.h)
     return etcdclient::MakeClient(std::move(client));
   };
   http::HttpClient members(loop, {});

@@ -1,6 +1,6 @@
 // RangeRead: answers a Range, a read-only Txn or one page of a RangeStream.
 //
-//   reads::ServeRange(member, request, std::make_unique<MyRecipient>(call));
+//   reads::ServeRange(member, request, std::move(recipient));
 //
 // The read measures its response, reserves a window of memory, and writes. A response that is
 // larger than its window leaves in parts, only as fast as the client takes them.
