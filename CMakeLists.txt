@@ -6,7 +6,7 @@ include(QuorateOptions)   # warnings, sanitizers, ccache: one INTERFACE target, 
 include(QuorateVendors)   # vendor::* targets for third-party packages
 include(QuoratePrecompiled)  # headers that are parsed once
 include(QuorateJoined)    # the sources of a target are compiled as one
-include(QuorateLto)       # link-time optimization of the server
+include(QuorateOptimization)  # which code gets -O1, and which -O2
 include(QuorateLibraries) # quorate_library() and quorate_program()
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")

@@ -4,7 +4,7 @@
 # So names in anonymous namespaces must be unique within a target, and a property of a single source has no effect: give it to
 # the target. CMake's own UNITY_BUILD is not used, because it includes the sources by absolute paths: two checkouts could not
 # share ccache's results, and failed CHECKs would print the folder of the build.
-option(QUORATE_JOINED "Compile the sources of a target as one" OFF)
+option(QUORATE_JOINED "Compile the sources of a target as one" ON)
 
 # quorate_join(<name> <variable>): the variable lists sources. A generated file that includes them takes their place.
 function(quorate_join name variable)

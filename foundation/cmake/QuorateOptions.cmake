@@ -2,6 +2,10 @@
 option(QUORATE_WERROR "Treat warnings as errors" ON)
 set(QUORATE_SANITIZE "" CACHE STRING "Sanitizer list, e.g. address,undefined or thread")
 
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug" FORCE)
+endif()
+
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

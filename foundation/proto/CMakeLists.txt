@@ -28,5 +28,5 @@ target_include_directories(quorate_proto SYSTEM PUBLIC "${QUORATE_PROTO_OUT}")
 target_link_libraries(quorate_proto PUBLIC vendor::protobuf)
 target_compile_options(quorate_proto PRIVATE -w)
 target_compile_definitions(quorate_proto PRIVATE $<$<CONFIG:Release>:NDEBUG>)  # protobuf's checks of its own generated code
-quorate_compile_for_lto(quorate_proto)
+quorate_optimize(quorate_proto)
 add_library(quorate::proto ALIAS quorate_proto)
