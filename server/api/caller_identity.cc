@@ -4,16 +4,24 @@
 #include "server/apply/auth_requests.h"
 
 namespace quorate::server::api {
+namespace {
+
+auth::Credentials CertificateCredentials(const Context& context,
+                                         const std::optional<tls::TlsPeer>& tls) {
+  auth::Credentials credentials;
+  if (context.limits.client_cert_auth && tls && tls->verified)
+    credentials.common_name = tls->common_name;
+  return credentials;
+}
+
+}  // namespace
 
 auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call) {
-  auth::Credentials credentials;
+  auth::Credentials credentials = CertificateCredentials(context, call.tls());
   if (call.has_metadata("token")) {
     credentials.token = call.metadata("token");
   } else if (call.has_metadata("authorization")) {
     credentials.token = call.metadata("authorization");
-  }
-  if (context.limits.client_cert_auth && call.tls() && call.tls()->verified) {
-    credentials.common_name = call.tls()->common_name;
   }
   credentials.from_gateway = call.has_metadata("grpcgateway-accept");
   return credentials;
@@ -53,10 +61,8 @@ budget::Client ClientOf(std::string_view user, const rpc::Call& call) {
 std::string FindUser(const Context& context, std::string_view token,
                      const std::optional<tls::TlsPeer>& tls) {
   if (!context.tokens->enabled()) return "";
-  auth::Credentials credentials;
+  auth::Credentials credentials = CertificateCredentials(context, tls);
   if (!token.empty()) credentials.token = token;
-  if (context.limits.client_cert_auth && tls && tls->verified)
-    credentials.common_name = tls->common_name;
   const auto caller = context.tokens->Identify(credentials);
   return caller.ok() ? caller->user : "";
 }

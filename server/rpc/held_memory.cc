@@ -21,7 +21,8 @@ Result<budget::ReservationPtr> ChargeReply(budget::Pool& pool, budget::Client cl
   const bool is_bystander = bytes <= pool.capacity() / 8 && !pool.IsCrowdedByFlow(client.flow);
   if (fits || is_bystander) return pool.Charge(client, bytes);
   return Error{Code::kResourceExhausted,
-               "the request was applied, but too many earlier responses are still unread"};
+               "the request was applied, but too many earlier responses are still unread; "
+               "read them before sending more requests"};
 }
 
 HeldMemory::HeldMemory(net::EventLoop& loop, std::chrono::milliseconds stall_timeout,
