@@ -67,7 +67,7 @@ std::string HostName() {
 }
 
 // cpprestsdk parses the system's CA bundle for every connection, which takes about a tenth of a
-// second of CPU time, and delays lease renewals. In a pod only the cluster's CA is trusted anyway.
+// second of CPU time, and delays lease renewals. If the cluster has its own CA, no other counts.
 // REQUIRES: no other thread runs.
 void SkipSystemCaBundle() {
   setenv("SSL_CERT_FILE", "/dev/null", /*replace=*/0);  // NOLINT(concurrency-mt-unsafe)
@@ -174,7 +174,7 @@ int RunOperator(const config::Options& options) {
   const auto connection =
       kube::LoadConfig(disk, kube::ProcessEnvironment(), options.kubeconfig, options.context);
   if (!connection.ok()) return CannotWork(connection.error());
-  if (connection->in_cluster) SkipSystemCaBundle();
+  if (!connection->ca.empty()) SkipSystemCaBundle();
   const auto http = kube::RestClient::Create(*connection, clock, disk);
   if (!http.ok()) return CannotWork(http.error());
 
