@@ -1,14 +1,19 @@
 #include "tests/support/wait.h"
 
+#include <algorithm>
 #include <thread>
 
 namespace quorate::test {
 
 bool WaitFor(const std::function<bool()>& condition, std::chrono::milliseconds patience) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+  using Clock = std::chrono::steady_clock;
+  const auto begin = Clock::now();
   while (!condition()) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    const auto waited = Clock::now() - begin;
+    if (waited > patience) return false;
+    // Polling must not take the CPU from what it waits for.
+    std::this_thread::sleep_for(std::clamp<Clock::duration>(
+        waited / 16, std::chrono::milliseconds(2), std::chrono::milliseconds(100)));
   }
   return true;
 }
