@@ -19,6 +19,7 @@
 #include "tests/operator/app/scene.h"
 #include "tests/support/env_number.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::app {
 namespace {
@@ -186,7 +187,7 @@ class MalformedTest : public testing::Test {
   // Several cases share a scene, so they also meet what the earlier ones have left behind.
   void TryEach(std::vector<Json> cases, const Apply& apply) {
     constexpr std::size_t kCasesPerScene = 20;
-    const std::uint64_t seed = test::EnvNumber("QUORATE_SEED", 1);
+    const std::uint64_t seed = test::FirstSeed();
     const std::size_t runs = std::min(cases.size(), test::EnvNumber("QUORATE_RUNS", 60));
     SCOPED_TRACE(testing::Message() << "again: QUORATE_SEED=" << seed << " QUORATE_RUNS=" << runs);
     sim::Prng random(seed);

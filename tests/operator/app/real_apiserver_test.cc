@@ -1,6 +1,7 @@
 // The program itself against a real kube-apiserver with our CRDs. No kubelet runs, so members never
 // start; everything up to there is real: schemas, server-side apply, watches, leases, events.
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <csignal>
 
@@ -21,7 +22,7 @@ namespace resources = kube::resources;
 using test::ChildProcess;
 using test::KubeApiServer;
 
-// One API server for all tests of this process; starting it takes seconds.
+// Each test has its own API server, because some install or delete the CRDs.
 class RealApiServerTest : public testing::Test {
  protected:
   void SetUp() override {
@@ -64,8 +65,12 @@ class RealApiServerTest : public testing::Test {
   std::string Log() { return io::ReadFile(disk_, LogFile()).value(); }
   std::unique_ptr<ChildProcess> StartOperator(std::vector<std::string> extra = {}) {
     health_port_ = test::FreePort();
+    // The operator would parse the bundle that this variable names for each connection.
     std::vector<std::string> command = {
-        test::Program("quorate-operator"), "--kubeconfig=" + Kubeconfig(),
+        "/usr/bin/env",
+        "--unset=SSL_CERT_FILE",
+        test::Program("quorate-operator"),
+        "--kubeconfig=" + Kubeconfig(),
         "--metrics-bind-address=0",
         "--health-probe-bind-address=127.0.0.1:" + std::to_string(health_port_)};
     command.insert(command.end(), extra.begin(), extra.end());
@@ -105,6 +110,10 @@ spec: {replicas: 3, version: 3.6.0, tls: {mode: None}}
 )";
 
 TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
+  const std::string namespaces = geteuid() == 0 ? "-m" : "-Urm";
+  if (test::RunCommand({"/usr/bin/unshare", namespaces, "mount", "-t", "tmpfs", "pod", "/var/run"})
+          .exit != 0)
+    GTEST_SKIP() << "skipped: this user may not create a mount namespace";
   InstallCrds();
   const auto write_token = [&](const std::string& token) {
     EXPECT_TRUE(io::WriteFile(disk_, scratch_.path() + "/token", AsBytes(token)).ok());
@@ -118,7 +127,7 @@ TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
     cp "$2" "$1/ca.crt"
     exec env -i KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT="${3##*:}" "$4" \
       --metrics-bind-address=0 --health-probe-bind-address="127.0.0.1:$5")";
-  const ChildProcess program({"/usr/bin/unshare", "--mount", "sh", "-ec", kAsPod, "sh",
+  const ChildProcess program({"/usr/bin/unshare", namespaces, "sh", "-ec", kAsPod, "sh",
                               scratch_.path(), server_->ca_file(), server_->url(),
                               test::Program("quorate-operator"), std::to_string(health_port_)},
                              LogFile());

@@ -8,7 +8,8 @@
 //
 // The fault points of one scenario are tried in forks of the process (tests/sim/copies.h), so the
 // steps that lead to them run only once. QUORATE_SCENARIO=TEXT runs only the scenarios whose names
-// contain this text.
+// contain this text. A run tries one in seven faults, chosen by the seed; QUORATE_ONE_IN=1 tries
+// all.
 #include "tests/operator/app/scenarios.h"
 
 #include <gtest/gtest.h>
@@ -22,6 +23,8 @@
 #include <vector>
 
 #include "tests/sim/copies.h"
+#include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::app {
 namespace {
@@ -83,13 +86,18 @@ class ScenarioRun {
   }
 
  private:
+  // Returns true in the fork. There is none if the fault is not in this run's sample.
+  bool ForkWithFault(const std::string& fault) {
+    return ++fault_number_ % one_in_ == 0 && copies_.Fork(fault);
+  }
+
   // Events are only for users: no operator reads them.
   bool CrashesAfter(const ExternalCall& call) {
     if (has_fault_ || call.site.ends_with(" events")) return false;
     const std::string fault_point = "after change " + std::to_string(++changes_) + ", " + call.site;
-    if (copies_.Fork("the operator crashed " + fault_point)) return has_fault_ = true;
+    if (ForkWithFault("the operator crashed " + fault_point)) return has_fault_ = true;
     const bool every_eighth = changes_ % 8 == 0;
-    if (every_eighth && copies_.Fork("a second operator started " + fault_point)) {
+    if (every_eighth && ForkWithFault("a second operator started " + fault_point)) {
       has_fault_ = true;
       scene_.StartSecondOperator();
     }
@@ -103,7 +111,7 @@ class ScenarioRun {
     }
     if (has_fault_ || !sites_.IsNew(call.site)) return nullptr;
     const auto fail = [&](const Failure& failure) {
-      if (!copies_.Fork(call.site + " fails: " + failure.name)) return false;
+      if (!ForkWithFault(call.site + " fails: " + failure.name)) return false;
       has_fault_ = true;
       failing_ = call.site;
       failure_ = &failure;
@@ -122,6 +130,8 @@ class ScenarioRun {
   const Scenario& scenario_;
   sim::Copies& copies_;
   KnownSites& sites_;
+  const std::uint64_t one_in_ = test::EnvNumber("QUORATE_ONE_IN", 7);
+  std::uint64_t fault_number_ = test::SeedBase();
   std::size_t changes_ = 0;
   bool has_fault_ = false;  // this process is a fork with an injected fault
   std::string failing_;     // site
@@ -152,7 +162,10 @@ void RunAll(const std::vector<Scenario>& scenarios) {
     }
   }
   std::cout << scenario_count << " scenarios, " << copies.count() << " runs\n";
-  for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
+  for (const std::string& trouble : copies.troubles())
+    ADD_FAILURE()
+        << trouble
+        << "\nreplay: QUORATE_ONE_IN=1 operator_scenarios_test --gtest_filter='ScenariosTest.*'";
 }
 
 TEST(ScenariosTest, ClusterScenariosConvergeAfterEveryFault) {

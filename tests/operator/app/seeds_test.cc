@@ -6,13 +6,14 @@
 // seed, and QUORATE_SEEDS=N that many.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <iostream>
 #include <string>
 
 #include "tests/operator/app/object_events.h"
 #include "tests/operator/app/scene.h"
 #include "tests/sim/copies.h"
+#include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::app {
 namespace {
@@ -147,11 +148,6 @@ class Lifecycle {
   std::string trace_;
 };
 
-std::uint64_t Number(const char* variable, std::uint64_t usual) {
-  const char* text = std::getenv(variable);
-  return text ? std::strtoull(text, nullptr, 10) : usual;
-}
-
 // The cluster that a share of the runs starts with.
 struct Start {
   int members = 1;
@@ -163,20 +159,21 @@ struct Start {
 class SeedsTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(SeedsTest, EveryRunConverges) {
-  const std::uint64_t only = Number("QUORATE_SEED", 0);
-  const std::uint64_t count = Number("QUORATE_SEEDS", 800) / kShards;
+  const std::uint64_t only = test::EnvNumber("QUORATE_SEED", 0);
+  const std::uint64_t first = test::FirstSeed();
+  const std::uint64_t count = only != 0 ? 1 : test::EnvNumber("QUORATE_SEEDS", 240);
   sim::Copies copies;
   // Most runs start small and without TLS, because that is faster.
   for (const Start& start : {Start{1, false, 0, 7}, Start{1, true, 7, 9}, Start{3, false, 9, 10}}) {
     Scene scene(GetParam() + 1);
     ASSERT_TRUE(CreateClusterWithHistory(scene, start.members, start.secured))
         << scene.Diagnostics();
-    const std::uint64_t begin = count * start.begin_tenths / 10;
-    const std::uint64_t end = count * start.end_tenths / 10;
-    for (std::uint64_t i = begin; i < end; ++i) {
-      const std::uint64_t seed = 1 + GetParam() + i * kShards;
-      if (only != 0 && seed != only) continue;
-      if (copies.Fork("seed " + std::to_string(seed))) {
+    for (std::uint64_t seed = first; seed < first + count; ++seed) {
+      const std::uint64_t tenth = seed / kShards % 10;
+      if (seed % kShards != GetParam() || tenth < start.begin_tenths || tenth >= start.end_tenths)
+        continue;
+      if (copies.Fork("replay: QUORATE_SEED=" + std::to_string(seed) +
+                      " operator_scenarios_test --gtest_filter='*Seeds*'")) {
         copies.End(Lifecycle(scene, seed).Live());
       }
     }

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "tests/operator/disasters/drill.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::disasters {
 namespace {
@@ -76,9 +77,10 @@ TEST(DisastersTest, TheStoreHasNewTimelinesBeforeTheirBaseBackups) {
 
 TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
   const std::uint64_t only = NumberIn("QUORATE_SEED", 0);
-  const std::uint64_t last = only != 0 ? only : NumberIn("QUORATE_SEEDS", 4);
+  const std::uint64_t first = test::FirstSeed();
+  const std::uint64_t count = only != 0 ? 1 : NumberIn("QUORATE_SEEDS", 4);
   std::map<std::string, int> outcomes;
-  for (std::uint64_t seed = only != 0 ? only : 1; seed <= last; ++seed) {
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
     sim::Prng random(seed);
     const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
                                .archives = random.Chance(850),
@@ -94,9 +96,9 @@ TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
     if (only != 0) std::cout << drill.log();
     if (const auto& failure = drill.failure())
       ADD_FAILURE() << *failure << "; replay: QUORATE_SEED=" << seed << " operator_disasters_test";
-    for (const auto& [outcome, count] : drill.outcomes()) outcomes[outcome] += count;
+    for (const auto& [outcome, times] : drill.outcomes()) outcomes[outcome] += times;
   }
-  for (const auto& [outcome, count] : outcomes) std::cout << count << "\t" << outcome << "\n";
+  for (const auto& [outcome, times] : outcomes) std::cout << times << "\t" << outcome << "\n";
 }
 
 }  // namespace

@@ -22,6 +22,7 @@
 #include "tests/operator/app/scene.h"
 #include "tests/sim/cluster/pod_servers.h"
 #include "tests/sim/copies.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::app {
 namespace {
@@ -278,16 +279,16 @@ class FullStackLifecycleTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(FullStackLifecycleTest, ConvergesAndLosesNoData) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
-  const std::uint64_t count = Number("QUORATE_SEEDS", kDefaultSeeds) / kShards;
+  const std::uint64_t first = test::FirstSeed();
+  const std::uint64_t count = only != 0 ? 1 : Number("QUORATE_SEEDS", kDefaultSeeds);
   FullStack stack(GetParam() + 1);
   stack.scene.Apply(kMembers);
   ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();
   sim::Copies copies;
-  for (std::uint64_t i = 0; i < count || only != 0; ++i) {
-    const std::uint64_t seed = 1 + GetParam() + i * kShards;
-    if (only != 0 && seed > only) break;
-    if (only != 0 && seed != only) continue;
-    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Lifecycle(stack, seed).Live());
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    if ((seed - 1) % kShards != GetParam()) continue;
+    if (copies.Fork("replay: QUORATE_SEED=" + std::to_string(seed) + " operator_whole_test"))
+      copies.End(Lifecycle(stack, seed).Live());
   }
   std::cout << "lives: " << copies.count() << "\n";
   for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;

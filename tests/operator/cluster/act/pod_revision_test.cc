@@ -22,6 +22,7 @@
 #include "tests/sim/kube_api.h"
 #include "tests/sim/prng.h"
 #include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::act {
 namespace {
@@ -214,7 +215,7 @@ Result<api::EtcdCluster> RandomCluster(std::uint64_t seed) {
 // The record of a spec with `requests: {}` was read back with the default requests. Every pod made
 // from it was outdated at once, and was deleted again.
 TEST_F(PodRevisionTest, WritingAndReadingARandomSpecKeepsItsRevision) {
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 2000);
   std::uint64_t valid = 0;
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {

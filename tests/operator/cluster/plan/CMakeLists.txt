@@ -7,7 +7,7 @@ quorate_test(operator_plan SOURCES self_healing_test.cc desired_test.cc encrypti
   scene_cluster.cc situations_test.cc transcript_test.cc
   USES explored operator_plan LINKS vendor::mimalloc LABELS unit)
 
-quorate_test(operator_states APART SOURCES states_test.cc USES explored operator_plan LINKS vendor::mimalloc LABELS sim TIMEOUT 360 COST 60
+quorate_test(operator_states APART SOURCES states_test.cc USES explored operator_plan LINKS vendor::mimalloc LABELS sim TIMEOUT 360 COST 15
   EXTENDED "Search/*")
 quorate_short_test(operator_states operator_states_test ARGUMENTS --gtest_filter=Search/* ENVIRONMENT QUORATE_STATES=200000
   LABELS sim)

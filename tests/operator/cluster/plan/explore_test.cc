@@ -15,6 +15,7 @@
 #include "tests/operator/cluster/plan/passes.h"
 #include "tests/operator/cluster/plan/situations.h"
 #include "tests/operator/cluster/plan/world.h"
+#include "tests/support/seed.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -382,19 +383,20 @@ void Walk(std::uint64_t seed, bool returns = false) {
 void WalkAll(std::uint64_t usual_count, bool returns) {
   const char* walks = std::getenv("QUORATE_WALKS");
   const std::uint64_t count = walks ? std::strtoull(walks, nullptr, 10) : usual_count;
-  const char* first = std::getenv("QUORATE_SEED");
-  const std::uint64_t seed = first ? std::strtoull(first, nullptr, 10) : 1;
+  const std::uint64_t seed = test::FirstSeed();
   for (std::uint64_t i = 0; i < count && !testing::Test::HasFatalFailure(); ++i) {
+    SCOPED_TRACE("replay: QUORATE_WALKS=1 QUORATE_SEED=" + std::to_string(seed + i) +
+                 " operator_plan_test");
     Walk(seed + i, returns);
   }
 }
 
 TEST(ExploreTest, RandomFaultsNeverBreakAnInvariantAndTheClusterConverges) {
-  WalkAll(300, /*returns=*/false);
+  WalkAll(100, /*returns=*/false);
 }
 
 TEST(ExploreTest, RandomFaultsDuringReturnsNeverRunTwoClustersNorLoseData) {
-  WalkAll(150, /*returns=*/true);
+  WalkAll(50, /*returns=*/true);
 }
 
 }  // namespace

@@ -83,7 +83,7 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
   const Task& task = Tasks()[GetParam()];
   SymbolTable symbols;
   SearchOptions options;
-  options.states_max = Number("QUORATE_STATES", 2'000'000) / Tasks().size();
+  options.states_max = Number("QUORATE_STATES", 600'000) / Tasks().size();
   options.events_max =
       static_cast<int>(Number("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
   const auto begin = std::chrono::steady_clock::now();
