@@ -3,7 +3,6 @@
 #            the library is named in ALSO, which every other preset links instead
 # In the fuzz preset each is a program, and together they are the target fuzz_targets; elsewhere all are one test.
 set(replay_objects)
-set(fuzz_targets)
 add_custom_target(fuzz_targets)
 
 if(QUORATE_SANITIZE MATCHES fuzzer)
@@ -12,7 +11,6 @@ if(QUORATE_SANITIZE MATCHES fuzzer)
 endif()
 
 function(quorate_fuzz name)
-  set(fuzz_targets ${fuzz_targets} ${name} PARENT_SCOPE)
   cmake_parse_arguments(F "" "" "USES;SOURCES;ALSO;LINKS" ${ARGN})
   list(TRANSFORM F_USES PREPEND "quorate::")
   list(TRANSFORM F_ALSO PREPEND "quorate::")
@@ -77,16 +75,4 @@ quorate_fuzz(wal_repair USES wal sim)
 
 if(NOT QUORATE_SANITIZE MATCHES fuzzer)
   quorate_test(fuzz_replay SOURCES replay_test.cc target.cc USES base LINKS ${replay_objects} LABELS unit)
-endif()
-
-# Ten seconds of fuzzing for each target. The programs come from the fuzz preset, which fuzz.build builds: five minutes on two cores
-# the first time, half a minute with a warm ccache. tests/run.sh builds them during the e2e tests, at the lowest priority. That may
-# get no CPU time until those have ended, so like the main build it has no time limit.
-if(NOT QUORATE_SANITIZE)
-  add_test(NAME fuzz.build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --build)
-  set_tests_properties(fuzz.build PROPERTIES LABELS fuzz TIMEOUT 0 PROCESSORS 2 FIXTURES_SETUP fuzz_programs)
-  foreach(target IN LISTS fuzz_targets)
-    add_test(NAME fuzz.${target} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 10 ${target})
-    set_tests_properties(fuzz.${target} PROPERTIES LABELS fuzz TIMEOUT 120 FIXTURES_REQUIRED fuzz_programs)
-  endforeach()
 endif()

@@ -6,8 +6,8 @@
 //
 // Each file of targets/ holds one. In the fuzz preset it becomes a program of its own,
 // fuzz_s3_text, that libFuzzer feeds under AddressSanitizer and UBSan (tests/fuzz/run). In every
-// other preset all of them are linked into one test, which gives each the files of
-// corpus/s3_text/: what was found once stays found.
+// other preset all of them are linked into one test, which gives each the inputs in
+// corpus/s3_text.txt: what was found once stays found.
 //
 // A target checks with CHECK what must hold for any input: what was decoded can be encoded again, a
 // prefix stays a prefix. It keeps nothing from one call to the next, so that one file repeats a
