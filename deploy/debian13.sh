@@ -40,11 +40,10 @@ enter_system() {
   mount --rbind /usr/local "$TREE/usr/local"
   for path in /var/cache /var/lib /etc /usr; do mount --rbind "$TREE$path" "$path"; done
   hash -r
-  # Cached Python packages and buildah's store fit only one release. Go programs fit both.
+  # A cache of its own, so that everything is installed as it would be on Debian 13.
   export QUORATE_CACHE=/var/cache/quorate
-  mkdir -p "$QUORATE_CACHE" "${TREE%/*}/parts"
-  ln -sf "${TREE%/*}"/{parts,.lock} "$QUORATE_CACHE/"
-  command -v npm >/dev/null || { apt-get update -qq && apt-get install -qq -y --no-install-recommends npm; } >/dev/null
+  mkdir -p "$QUORATE_CACHE"
+  find "$QUORATE_CACHE" -maxdepth 1 -type l -delete  # release 0.4 linked to the host's cache
 }
 
 case ${1:-} in

@@ -3,47 +3,75 @@
 #
 # Usage: deploy/packages.sh [--check] [GROUP ...]      (default: build cluster)
 #
-# build    the compiler, CMake, the libraries that Quorate links, and what cpack needs
-# cluster  what the local Kubernetes and the image build need: containerd, runc, CNI plugins, buildah and others
-# tests    programs that only the tests call
-# lint     clang-tidy and shellcheck, for tests/tidy/lint.py
-# fuzz     the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
-# release  what deploy/release.sh needs besides build and cluster: a compiler and an emulator for arm64, and skopeo
+# build       the compiler, CMake, the libraries that Quorate links, and what cpack needs
+# download    what downloads and unpacks Go and the programs of local/parts.sh; the next three groups include it
+# processes   what the local Kubernetes needs to run pods as processes
+# cluster     what it needs to run pods as containers: containerd, runc, CNI plugins, buildah and others
+# tests       programs that the default tier of the tests calls
+# extended    what the extended tier needs besides tests and fuzz, such as Node.js
+# lint        clang-format, clang-tidy and shellcheck
+# fuzz        the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
+# release     what deploy/release.sh needs besides build and cluster: a compiler and an emulator for arm64, and skopeo
 # postgresql  PostgreSQL, for the test with Patroni
 # strace      strace, with which a test stalls the disk of a pod
-# --check  installs nothing; lists the missing packages and exits 1 if there are any
+# --check      installs nothing; lists the missing packages and exits 1 if there are any
 # --libraries  installs nothing; lists the libraries of the build group, which a cross build needs for its target
-# --clang  installs nothing; prints the version of the fuzz group's clang
+# --clang      installs nothing; prints the version of the fuzz group's clang
 #
-# Needs root on Debian 12 or 13, unless everything is installed already. A program that is installed in another way, such as
-# Docker's containerd, is left alone: an entry PACKAGE=PROGRAM is also satisfied by the program.
+# Installing needs root; other users get the apt-get command to run. A program or library that is installed in another way,
+# such as Docker's containerd, is left alone. On a system without apt, the script only warns about what it cannot find.
 set -euo pipefail
 
+# An entry is PACKAGE, PACKAGE=PROGRAM or PACKAGE=DIRECTORY/FILE. The last is a pattern below a prefix such as /usr.
 LIBRARIES=(
-  libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
-  libcctz-dev libpugixml-dev nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev
-  prometheus-cpp-dev libcli11-dev libjemalloc-dev liblz4-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev
+  libboost-dev=include/boost/asio.hpp
+  libcctz-dev=include/cctz/time_zone.h
+  libcli11-dev=include/CLI/CLI.hpp
+  libcpprest-dev=include/cpprest/http_client.h
+  libcurl4-openssl-dev=include/curl/curl.h
+  libfmt-dev=include/fmt/format.h
+  libgmock-dev=include/gmock/gmock.h
+  libgrpc++-dev=include/grpcpp/grpcpp.h
+  libgtest-dev=include/gtest/gtest.h
+  libjemalloc-dev=include/jemalloc/jemalloc.h
+  liblz4-dev=include/lz4.h
+  libmimalloc-dev=include/mimalloc.h
+  libnghttp2-dev=include/nghttp2/nghttp2.h
+  libprotobuf-dev=include/google/protobuf/message.h
+  libpugixml-dev=include/pugixml.hpp
+  librocksdb-dev=include/rocksdb/db.h
+  libspdlog-dev=include/spdlog/spdlog.h
+  libssl-dev=include/openssl/ssl.h
+  libyaml-cpp-dev=include/yaml-cpp/yaml.h
+  libzstd-dev=include/zstd.h
+  nlohmann-json3-dev=include/nlohmann/json.hpp
+  prometheus-cpp-dev=include/prometheus/registry.h
+  zlib1g-dev=include/zlib.h
 )
 PACKAGES_build=(
-  build-essential pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold git=git file=file ca-certificates
+  g++=g++ make=make dpkg-dev pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold file=file
   protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin
-  python3 python3-yaml "${LIBRARIES[@]}"
-  clang-format=clang-format
+  python3=python3 'python3-yaml=lib*/python3*/*-packages/yaml' "${LIBRARIES[@]}"
 )
+PACKAGES_download=(ca-certificates curl=curl python3=python3 zstd=zstd bzip2=bzip2 util-linux=flock)
+SCRIPT_TOOLS=("${PACKAGES_download[@]}" jq=jq openssl=openssl procps=pgrep)
+PACKAGES_processes=("${SCRIPT_TOOLS[@]}" 'libnss-wrapper=lib*/libnss_wrapper.so')
 PACKAGES_cluster=(
-  containerd=containerd runc=runc containernetworking-plugins iptables=iptables conntrack=conntrack
-  iproute2=ip util-linux=nsenter procps=pgrep openssl=openssl
-  buildah=buildah debootstrap=debootstrap jq=jq curl=curl python3=python3 ca-certificates
+  "${SCRIPT_TOOLS[@]}" containerd=containerd runc=runc containernetworking-plugins=lib/cni/ptp iptables=iptables
+  conntrack=conntrack iproute2=ip util-linux=nsenter buildah=buildah debootstrap=debootstrap
 )
-PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
+PACKAGES_tests=("${SCRIPT_TOOLS[@]}" bc=bc git=git iproute2=ip tzdata=share/zoneinfo/Europe/Berlin)
+PACKAGES_strace=(strace=strace)
+PACKAGES_extended=(nodejs=node npm=npm python3-pip=pip3 iptables=iptables "${PACKAGES_strace[@]}")
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
 PACKAGES_postgresql=(postgresql)
-PACKAGES_strace=(strace)
-PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
-CLANG=16
-if grep -qs '^VERSION_ID="13"' /etc/os-release; then
+PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck git=git python3-pip=pip3)
+if grep -qsx VERSION_CODENAME=bookworm /etc/os-release; then
+  CLANG=16
+  PACKAGES_lint+=(clang-format=clang-format)  # elsewhere, tests/tidy/format.sh installs this version with pip
+else
   CLANG=19
-  PACKAGES_cluster+=(netavark)  # this buildah does not start without it
+  PACKAGES_cluster+=(netavark)  # a newer buildah does not start without it
 fi
 PACKAGES_fuzz=("${PACKAGES_lint[@]}" "clang-$CLANG=clang++-$CLANG" "libclang-rt-$CLANG-dev"
   "llvm-$CLANG=llvm-symbolizer-$CLANG" "clang-tidy-$CLANG=clang-tidy-$CLANG")
@@ -52,23 +80,48 @@ die() { printf 'packages: %s\n' "$*" >&2; exit 1; }
 
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 
-# missing ENTRY...: prints the packages of those entries that are neither installed nor stood in for by a program.
-missing() {
-  local entry package installed
-  installed=" $(dpkg-query -W -f '${db:Status-Abbrev}${Package} ' "${@%%=*}" 2>/dev/null || true) "
-  for entry in "$@"; do
-    package=${entry%%=*}
-    [[ $installed == *" ii $package "* ]] && continue
-    [[ $entry == *=?* ]] && command -v "${entry#*=}" >/dev/null && continue
-    printf '%s\n' "$package"
+has_apt() { command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; }
+
+# is_present PROGRAM | DIRECTORY/FILE
+is_present() {
+  local prefix prefixes
+  if [[ $1 != */* ]]; then
+    command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ]  # which is not in a normal user's PATH
+    return
+  fi
+  IFS=: read -ra prefixes <<<"/usr:/usr/local:${CMAKE_PREFIX_PATH:-}"
+  for prefix in "${prefixes[@]}"; do
+    ! compgen -G "$prefix/$1" >/dev/null || return 0
   done
+  return 1
+}
+
+# missing ENTRY...: prints each package that is not installed, unless its program or file is present.
+missing() {
+  local entry installed
+  installed=$(dpkg-query -W -f ' ${db:Status-Status}:${Package} ' "${@%%=*}" 2>/dev/null || true)
+  for entry in "$@"; do
+    [[ $installed != *" installed:${entry%%=*} "* ]] || continue
+    if [[ $entry == *=* ]]; then
+      is_present "${entry#*=}" || printf '%s\n' "${entry%%=*}"
+    elif has_apt; then
+      printf '%s\n' "$entry"
+    fi
+  done
+}
+
+ask_for_packages() {
+  local sudo="sudo " who=""
+  command -v sudo >/dev/null || sudo="" who=" as root"
+  die "some packages are missing. Install them$who, and then run this again:
+  ${sudo}apt-get update && ${sudo}apt-get install -y --no-install-recommends $*"
 }
 
 install_packages() {
   local log
   log=$(mktemp)
   printf 'packages: installing %s\n' "$*"
-  export DEBIAN_FRONTEND=noninteractive
+  export DEBIAN_FRONTEND=noninteractive PATH=$PATH:/usr/sbin:/sbin
   if ! apt-get install -y --no-install-recommends "$@" >"$log" 2>&1; then
     printf 'packages: refreshing the package lists\n'
     apt-get update >"$log" 2>&1 || { tail -5 "$log" >&2; die "apt-get update failed (above); check the network and /etc/apt/sources.list"; }
@@ -83,11 +136,13 @@ main() {
   while [ $# -gt 0 ]; do
     case $1 in
       --check) check=yes ;;
-      --libraries) printf '%s\n' "${LIBRARIES[@]}"; return 0 ;;
+      --libraries) printf '%s\n' "${LIBRARIES[@]%%=*}"; return 0 ;;
       --clang) printf '%s\n' "$CLANG"; return 0 ;;
       -h | --help) usage; return 0 ;;
-      build | cluster | tests | lint | fuzz | release | postgresql | strace) groups+=("$1") ;;
-      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz release postgresql strace" ;;
+      *)
+        declare -p "PACKAGES_$1" &>/dev/null || die "unknown group '$1'; see $0 --help"
+        groups+=("$1")
+        ;;
     esac
     shift
   done
@@ -96,13 +151,16 @@ main() {
     local -n list=PACKAGES_$group
     entries+=("${list[@]}")
   done
-  command -v dpkg-query >/dev/null || die "this needs Debian 12 or 13; on other systems, see \"On a laptop\" in README.md"
   local wanted=()
   mapfile -t wanted < <(missing "${entries[@]}" | sort -u)
   [ ${#wanted[@]} -gt 0 ] || { printf 'packages: all installed\n'; return 0; }
   [ -z "$check" ] || die "missing: ${wanted[*]}"
-  grep -qs '^VERSION_ID="1[23]"' /etc/os-release || die "this needs Debian 12 or 13; on other systems, see \"On a laptop\" in README.md. Missing: ${wanted[*]}"
-  [ "$(id -u)" = 0 ] || die "installing needs root; run as root: apt-get install --no-install-recommends ${wanted[*]}"
+  if ! has_apt; then
+    printf 'packages: warning: this system has no apt, and these Debian packages have no counterpart installed: %s\n' \
+      "${wanted[*]}" >&2
+    return 0
+  fi
+  [ "$(id -u)" = 0 ] || ask_for_packages "${wanted[@]}"
   local started=$SECONDS
   install_packages "${wanted[@]}"
   printf 'packages: %d installed in %d s\n' "${#wanted[@]}" $((SECONDS - started))

@@ -14,7 +14,7 @@
 #   --no-refresh         for a trial run: keeps the cached base image, and does not update this machine's libraries
 #   --output DIRECTORY   where the files go (default: dist). An earlier release in it is replaced
 #
-# Needs root on Debian 12 or 13 for amd64, Go 1.26 or newer, and Node.js. It always builds with Debian 13
+# Needs root on Debian 12 or 13 for amd64. It always builds with Debian 13
 # (deploy/debian13.sh). docs/operate/releases.md lists the files.
 set -euo pipefail
 
@@ -90,8 +90,8 @@ main() {
   check_arguments
   check_system
   [ "$(debian_suite)" = trixie ] || exec "$ROOT/deploy/debian13.sh" "$ROOT/deploy/release.sh" "$@"
-  need_go_and_node
   "$ROOT/deploy/packages.sh" build cluster release >&2
+  need_go
   "$ROOT/deploy/local/parts.sh" tools release >/dev/null
   mkdir -p "$ROOT/build"
   WORK=$(mktemp -d "$ROOT/build/dist.XXXXXX") OUT=$WORK/out IMAGE=$REGISTRY/quorate

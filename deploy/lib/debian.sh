@@ -11,6 +11,14 @@ debian_archives() {
 # debian_suite: prints the code name of this machine's Debian, such as trixie.
 debian_suite() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
 
+# unpack_debian_package PACKAGE DIRECTORY: needs no root. If the machine's package lists are missing or out of date, it
+# fetches its own. The package and these lists are left in the current directory.
+unpack_debian_package() {
+  local apt=(apt-get -qq -o "Dir::State::Lists=$PWD/apt/lists" -o "Dir::Cache=$PWD/apt")
+  apt-get -qq download "$1" || { mkdir -p apt/lists/partial && "${apt[@]}" update && "${apt[@]}" download "$1"; } || return
+  dpkg-deb --extract "$1"_*.deb "$2"
+}
+
 # bootstrap_debian SUITE DIRECTORY [OPTION...]: installs a minimal Debian from the archives that this machine uses.
 bootstrap_debian() {
   local suite=$1 tree=$2 archives

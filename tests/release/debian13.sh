@@ -11,6 +11,7 @@ on_debian13() {
   # shellcheck disable=SC2016  # the inner shell expands these
   deploy/debian13.sh bash -euo pipefail -c 'ROOT=$PWD; . deploy/lib/output.sh; . deploy/lib/build.sh
     deploy/packages.sh build cluster tests
+    deploy/local/parts.sh etcd >/dev/null
     build quorate-server quoratectl quorate-faults quorate-move-to-level
     exec python3 -B "$@"' bash "$@"
 }
