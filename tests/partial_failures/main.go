@@ -73,7 +73,7 @@ func main() {
 		log.Printf("skipped: cannot create memory cgroups (see tests/partial_failures/README.md): %v", err)
 		os.Exit(exitSkipped)
 	}
-	if err := errors.Join(runSelection(selected, program, cgroups), cgroups.Close()); err != nil {
+	if err := runSelection(selected, program, cgroups); err != nil {
 		log.Print(err)
 		os.Exit(exitFailed)
 	}

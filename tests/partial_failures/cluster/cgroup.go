@@ -9,29 +9,30 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
-// Cgroups creates memory cgroups below the cgroup in which this process was started.
+// The members look for their limits at the same path.
+const cgroupRoot = "/sys/fs/cgroup"
+
+// Cgroups creates memory cgroups as close as possible to the cgroup in which this process was started.
 type Cgroups struct {
 	parent string
 	v2     bool
-	leaf   string // where this process has moved, if cgroup v2 required that
 }
 
 // OpenCgroups fails if this process cannot create memory cgroups.
 func OpenCgroups() (*Cgroups, error) {
 	c, err := findOwnCgroup()
+	if err == nil && c.v2 {
+		c.parent, err = findV2Parent(c.parent)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if c.v2 && !slices.Contains(readWords(c.parent, "cgroup.subtree_control"), "memory") {
-		if err := c.enableController(); err != nil {
-			return nil, errors.Join(err, c.Close())
-		}
-	}
 	probe, err := c.create("probe", 64<<20)
 	if err != nil {
-		return nil, errors.Join(err, c.Close())
+		return nil, err
 	}
 	return c, probe.remove()
 }
@@ -43,41 +44,48 @@ func findOwnCgroup() (*Cgroups, error) {
 	}
 	for line := range strings.Lines(string(text)) {
 		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(fields) != 3 || (fields[1] != "memory" && fields[1] != "") {
+		if len(fields) != 3 {
 			continue
 		}
-		// The members look for their limits at the same path.
-		dir := filepath.Join("/sys/fs/cgroup", fields[1], fields[2])
-		if slices.Contains(readWords(dir, "cgroup.procs"), strconv.Itoa(os.Getpid())) {
-			return &Cgroups{parent: dir, v2: fields[1] == ""}, nil
+		dir := filepath.Join(cgroupRoot, fields[1], fields[2])
+		v1 := fields[1] == "memory" && slices.Contains(readWords(dir, "cgroup.procs"), strconv.Itoa(os.Getpid()))
+		v2 := fields[1] == "" && slices.Contains(readWords(cgroupRoot, "cgroup.controllers"), "memory")
+		if v1 || v2 {
+			return &Cgroups{parent: dir, v2: v2}, nil
 		}
 	}
-	return nil, errors.New("the memory cgroup of this process is not in /sys/fs/cgroup")
+	return nil, errors.New("the memory cgroup of this process is not in " + cgroupRoot)
 }
 
-// In v2, only a cgroup without processes can pass a controller to its children. So this process moves to a child,
-// which is enough if it was alone.
-func (c *Cgroups) enableController() error {
-	leaf := c.child("clients")
-	if err := os.Mkdir(leaf, 0o755); err != nil {
-		return err
+// In v2, a cgroup with processes cannot pass a controller to its children. So the parent is the nearest ancestor that
+// does, which usually makes the new cgroups siblings of our own.
+func findV2Parent(own string) (string, error) {
+	for dir := own; strings.HasPrefix(dir, cgroupRoot); dir = filepath.Dir(dir) {
+		if slices.Contains(readWords(dir, "cgroup.subtree_control"), "memory") {
+			return dir, nil
+		}
 	}
-	c.leaf = leaf
-	if err := writeValue(leaf, "cgroup.procs", os.Getpid()); err != nil {
-		return err
-	}
-	return writeValue(c.parent, "cgroup.subtree_control", "+memory")
+	return cgroupRoot, enableMemoryAtRoot()
 }
 
-// Close reverts what OpenCgroups changed. All clusters must be closed first.
-func (c *Cgroups) Close() error {
-	if c.leaf == "" {
-		return nil
+// The root of a container's cgroup namespace is an ordinary cgroup, so its processes must first move to a child. They
+// stay there, under the container's limits, because another run of the suite may need the controller.
+func enableMemoryAtRoot() error {
+	leaf := filepath.Join(cgroupRoot, "init")
+	for range 100 { // a process may fork before it is moved
+		if err := writeValue(cgroupRoot, "cgroup.subtree_control", "+memory"); !errors.Is(err, syscall.EBUSY) {
+			return err
+		}
+		if err := os.MkdirAll(leaf, 0o755); err != nil {
+			return err
+		}
+		for _, pid := range readWords(cgroupRoot, "cgroup.procs") {
+			if err := writeValue(leaf, "cgroup.procs", pid); err != nil && !errors.Is(err, syscall.ESRCH) {
+				return err
+			}
+		}
 	}
-	return errors.Join(
-		writeValue(c.parent, "cgroup.subtree_control", "-memory"),
-		writeValue(c.parent, "cgroup.procs", os.Getpid()),
-		os.Remove(c.leaf))
+	return fmt.Errorf("cannot move all processes of %s to %s", cgroupRoot, leaf)
 }
 
 func (c *Cgroups) child(name string) string {
