@@ -6,13 +6,15 @@
 # ruff and mypy are installed from PyPI into ~/.cache/quorate when they are first needed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+[ -e .git ] || { echo 'skipped: git lists the files to lint, and this source tree has no .git'; exit 77; }
 
 # shellcheck source=pypi-tool.sh
 . tests/tidy/pypi-tool.sh
 RUFF=ruff==0.17.8 MYPY=mypy==2.5.0,types-PyYAML==6.0.12.20261223
 EXEMPT=(tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
 
-mapfile -t python < <({ git ls-files '*.py'; git grep -Il '^#!.*python'; } | sort -u | grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
+mapfile -t python < <({ git grep --untracked -l '' '*.py'; git grep --untracked -Il '^#!.*python'; } | sort -u |
+  grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
 mapfile -t typed < <(printf '%s\n' "${python[@]}" | sed '/^tests\//d')
 # tests/neighbours takes minutes to compile, so the extended tier checks it (neighbours.vet).
 mapfile -t modules < <(git ls-files '*go.mod' ':!tests/neighbours')

@@ -1,14 +1,18 @@
 #!/usr/bin/env python3
 """lint.py: runs clang-tidy on changed C++, and shellcheck on all scripts.
 
-Usage: tests/tidy/lint.py [--since COMMIT] [--added] [--deep] [--jobs N] [FILE...]
+Usage: tests/tidy/lint.py [--build DIRECTORY] [--since COMMIT] [--added] [--deep] [--jobs N] [FILE...]
+       tests/tidy/lint.py [--build DIRECTORY] --move-mark
 
-It compares the work tree with the commit that last changed tests/tidy/lint-base, or with --since, and follows renames.
+It compares the work tree with the mark, the commit that tests/tidy/lint-base names, or with --since, and follows renames.
 Changes to comments, whitespace and #include lines do not count. Only findings in changed lines are shown. FILE limits the
 check to these files, and --added to those that did not exist at that commit. --deep adds clang's static analyzer, which takes
 five times as long as all other checks together and is not part of the tests.
 
-Needs a built release preset, for its compile commands and the generated protobuf and API headers. A clean result is cached
+--move-mark moves the mark to HEAD if the run passes. Use it on the main branch, whose commits are not rebased. A mark that
+was edited by hand is refused. Without git history the run is skipped, with exit code 77.
+
+Needs a build (default: build/release), for its compile commands and the generated headers. A clean result is cached
 in ~/.cache/quorate/lint, under a digest of all the project's files that clang-tidy read, generated ones included.
 """
 
@@ -25,7 +29,8 @@ import threading
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
-BUILD = ROOT / "build" / "release"
+BUILD = ROOT / "build" / "release"  # or --build
+MARK = ROOT / "tests" / "tidy" / "lint-base"
 CACHE = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache" / "quorate")) / "lint"
 CLANG_TIDY = "clang-tidy-22"  # from this version on it passes over the headers of the system: three times as fast
 CLANG = "clang++-22"  # makes precompiled headers, which only the same version of clang-tidy can read
@@ -46,13 +51,42 @@ def fail(text: str) -> None:
     sys.exit(2)
 
 
+def skip(reason: str) -> None:
+    print(f"skipped: {reason}")
+    sys.exit(77)
+
+
+def mark_text(commit: str) -> str:
+    """The checksum detects an edit by hand. It is no defense against forgery."""
+    checksum = hashlib.sha256(f"lint mark {commit}".encode()).hexdigest()
+    return ("# lint.py checks the C++ that changed since this commit. Only `tests/tidy/lint.py --move-mark` edits this file.\n"
+            f"commit {commit}\nchecksum {checksum}\n")
+
+
+def marked_commit() -> str:
+    text = MARK.read_text()
+    match = re.search(r"^commit ([0-9a-f]+)$", text, re.MULTILINE)
+    if not match or text != mark_text(match[1]):
+        fail(f"{MARK} was edited by hand; restore its previous version, and move it with --move-mark")
+    return match[1]
+
+
 def base_commit(given: str | None) -> str:
-    """The commit since which code counts as new: by default the one that last changed the mark."""
-    if not given:
-        return run("git", "log", "-1", "--format=%H", "--", "tests/tidy/lint-base").strip()
-    if subprocess.run(["git", "cat-file", "-e", f"{given}^{{commit}}"], cwd=ROOT, capture_output=True).returncode:
-        fail(f"--since {given}: this clone has no such commit")
-    return given
+    """The commit since which code counts as new."""
+    if not (ROOT / ".git").exists():
+        skip("lint.py finds new code in the git history, and this source tree has no .git")
+    commit = given or marked_commit()
+    if subprocess.run(["git", "cat-file", "-e", f"{commit}^{{commit}}"], cwd=ROOT, capture_output=True).returncode:
+        if run("git", "rev-parse", "--is-shallow-repository").strip() == "true":
+            skip(f"this shallow clone lacks commit {commit}; run: git fetch --unshallow")
+        fail(f"this clone has no commit {commit}")
+    return commit
+
+
+def check_committed(commit: str) -> None:
+    """The mark names a commit, but clang-tidy reads the work tree."""
+    if names := run("git", "diff", "--name-only", commit, "--", *CPP, ".clang-tidy").split():
+        fail(f"--move-mark: commit your changes, and run it again: {' '.join(names)}")
 
 
 def code_of(lines: list[str]) -> str:
@@ -93,7 +127,7 @@ def joined_in(file: str) -> list[str]:
 def clang_commands() -> dict[str, dict[str, object]]:
     """How each source is compiled, as clang takes it: without g++'s warnings and without precompiled headers."""
     if not (BUILD / "compile_commands.json").exists():
-        fail("build the release preset first: cmake --preset release && cmake --build --preset release")
+        fail(f"{BUILD} has no compile_commands.json; pass --build, or run: cmake --preset release && cmake --build --preset release")
     folder = BUILD / "lint"
     folder.mkdir(exist_ok=True)
     commands: dict[str, dict[str, object]] = {}
@@ -128,7 +162,7 @@ def dependencies(commands: dict[str, dict[str, object]]) -> dict[str, list[Path]
 
     read: dict[str, list[Path]] = {}
     for source, command in commands.items():
-        folders = tuple(word[2:] for word in command["arguments"] if word.startswith(f"-I{ROOT}"))
+        folders = tuple(word[2:] for word in command["arguments"] if word.startswith((f"-I{ROOT}", f"-I{BUILD}")))
         found = {Path(source): None}
         waiting = [Path(source)] if "generated" not in source.split("/") else []
         while waiting:
@@ -200,7 +234,7 @@ class Tidy:
         return chosen
 
     def lines_of(self, source: str) -> list[dict[str, object]]:
-        names = [str(path.relative_to(ROOT)) for path in self.read.get(source, [Path(source)])]
+        names = [os.path.relpath(path, ROOT) for path in self.read.get(source, [Path(source)])]
         return [{"name": str(ROOT / name), "lines": self.changed[name]} for name in sorted(set(names)) if name in self.changed]
 
     def digest(self, source: str, lines: list[dict[str, object]]) -> Path | None:
@@ -232,15 +266,25 @@ class Tidy:
 
 
 def main() -> int:
+    global BUILD
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
+    parser.add_argument("--build", metavar="DIRECTORY", type=Path, default=BUILD)
+    parser.add_argument("--move-mark", action="store_true")
     parser.add_argument("--since", metavar="COMMIT")
     parser.add_argument("--added", action="store_true")
     parser.add_argument("--deep", action="store_true")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     parser.add_argument("files", nargs="*", metavar="FILE")
     options = parser.parse_args()
+    BUILD = options.build.resolve()
+    base = base_commit(options.since)
+    head = run("git", "rev-parse", "HEAD").strip()
+    if options.move_mark:
+        if options.since or options.added or options.files:
+            fail("--move-mark needs a complete run, without --since, --added or FILE")
+        check_committed(head)
 
-    changed = changed_lines(base_commit(options.since), options.added)
+    changed = changed_lines(base, options.added)
     names = {str(Path(name).resolve().relative_to(ROOT)) for name in options.files} or set(changed)
     if unchanged := sorted(name for name in names - set(changed) if name.endswith((".cc", ".h"))):
         print(f"lint: no code changed, so not read: {' '.join(unchanged)}", file=sys.stderr)
@@ -262,6 +306,10 @@ def main() -> int:
             elif sys.stderr.isatty():
                 print(f"\r{number}/{len(sources)} ", end="", file=sys.stderr, flush=True)
     print(f"lint: {len(scripts)} scripts and {len(sources)} C++ sources read, findings in {findings}")
+    if options.move_mark and not findings:
+        check_committed(head)
+        MARK.write_text(mark_text(head))
+        print(f"lint: moved the mark to {head[:8]}; commit {MARK.relative_to(ROOT)}")
     return 1 if findings else 0
 
 
