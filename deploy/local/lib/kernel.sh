@@ -19,15 +19,44 @@ save_kernel_settings() {
   done
 }
 
-# Restores them once no cluster is left, except those that somebody else has changed since.
-restore_kernel_settings() {
+# Prints the cgroup that containerd puts the pods of all local clusters in, in the hierarchy of the CPU controller.
+pods_cgroup() { if [ -e "$CGROUPS/cgroup.controllers" ]; then echo "$CGROUPS/k8s.io"; else realpath -m "$CGROUPS/cpu/k8s.io"; fi; }
+
+# With the default weight, all pods together get as much of a busy CPU as one of Kubernetes' daemons. This gives them about
+# two thirds; more would let busy pods starve the API server. Daemons outside the root cgroup count as one competitor.
+raise_pods_cpu_weight() {
+  local cgroup file=cpu.shares weight=1024 old
+  cgroup=$(pods_cgroup)
+  if [ -e "$CGROUPS/cgroup.controllers" ]; then
+    file=cpu.weight weight=100
+    echo +cpu 2>/dev/null >"$CGROUPS/cgroup.subtree_control" || true  # runc does the same for the first pod
+  fi
+  if grep -qsx $$ "${cgroup%/*}/cgroup.procs"; then ((weight *= 8)); else ((weight *= 2)); fi
+  mkdir "$cgroup" 2>/dev/null || true
+  if { read -r old <"$cgroup/$file" && echo $((old > weight ? old : weight)) >"$cgroup/$file"; } 2>/dev/null; then
+    ((old >= weight)) || echo "$file $old $weight" >>"$OWNERS/cpu-weight"
+  else
+    say "cannot set $cgroup/$file; pods may be slow while this machine is busy"
+  fi
+}
+
+# restore_values RECORD DIRECTORY: undoes the recorded changes, except where somebody else has changed the value since.
+restore_values() {
   local name old new
-  [[ -e $OWNERS/kernel && -z $(find "$OWNERS" -type f -name '[0-9]*') ]] || return 0
+  [ -e "$1" ] || return 0
   while read -r name old new; do
-    [ "$(cat "$SYSCTLS/$name")" = "$new" ] || continue
-    printf '%s\n' "$old" >"$SYSCTLS/$name" || say "cannot restore a kernel setting; run: sysctl ${name//\//.}=$old"
-  done < <(tac "$OWNERS/kernel")
-  rm -f "$OWNERS/kernel"
+    [ "$(cat "$2/$name" 2>/dev/null)" = "$new" ] || continue
+    printf '%s\n' "$old" >"$2/$name" || say "cannot restore a kernel setting; run: echo $old >$2/$name"
+  done < <(tac "$1")
+  rm -f "$1"
+}
+
+# Restores the settings and the CPU weight once no cluster is left.
+restore_kernel_settings() {
+  [[ -d $OWNERS && -z $(find "$OWNERS" -type f -name '[0-9]*') ]] || return 0
+  restore_values "$OWNERS/kernel" "$SYSCTLS"
+  restore_values "$OWNERS/cpu-weight" "$(pods_cgroup)"
+  rmdir "$(pods_cgroup)" 2>/dev/null || true  # it stays if other containers use it
 }
 
 # In cgroup v2, only the machine's root cgroup may have both processes and children with controllers. A container's top

@@ -1,5 +1,5 @@
 # node.sh: a node: one containerd and one kubelet, with folders, address and pod network of its own.
-# Sourced. REQUIRES: STATE, NODES, PKI, PARTS, KUBERNETES, the addresses of network.sh, process.sh, control_plane.sh.
+# Sourced. REQUIRES: STATE, NODES, PKI, PARTS, KUBERNETES, the addresses of network.sh, process.sh, kernel.sh, control_plane.sh.
 
 PAUSE_IMAGE=docker.io/quorate-local/pause:1
 
@@ -109,6 +109,7 @@ start_containerd() {
   [ -s "$STATE/snapshotter" ] || snapshotter >"$STATE/snapshotter"
   write_cni_config "$k"
   write_containerd_config "$k"
+  raise_pods_cpu_weight
   start_inside "containerd-node$k" containerd -c "$STATE/node$k/containerd.toml"
 }
 
@@ -173,7 +174,8 @@ remove_node_traces() {
   { grep -rlF -- "$STATE/node$k/" /var/lib/cni/results 2>/dev/null || true; } | xargs -r rm -f
   rm -f /var/lib/cni/results/"$NETNS-node$k"-* 2>/dev/null || true
   find /var/log/containers -maxdepth 1 -lname "$STATE/node$k/*" -delete 2>/dev/null || true
-  find /sys/fs/cgroup -maxdepth 3 -type d -path '*/k8s.io*' -delete 2>/dev/null || true  # only empty ones can go
+  # Only empty cgroups can go. The one with the CPU weight stays for other clusters, which may have no pod yet.
+  find "$CGROUPS" -maxdepth 3 -type d -path '*/k8s.io*' ! -path "$(pods_cgroup)" -delete 2>/dev/null || true
 }
 
 # Sockets of shims and kubelets at places that cannot be chosen; nobody listens on them any more.
