@@ -2,10 +2,21 @@
 #
 #   docker build -t quorate .                        builds everything inside
 #   docker build -t quorate --target prebuilt .      takes the programs of build/release/bin
+#   deploy/plugin.sh --docker ~/.local/bin           writes the kubectl plugin for this machine (the target plugin)
 #
 # Programs that were compiled on Debian 12 need --build-arg BASE=docker.io/library/debian:bookworm-slim.
-# deploy/image.sh does the latter with buildah, without a registry. Runs as 65532, with a read-only root file system.
+# deploy/image.sh builds prebuilt with buildah, without a registry. Runs as 65532, with a read-only root file system.
 ARG BASE=docker.io/library/debian:trixie-slim
+
+# plugin: a container of this image prints the kubectl plugin for GOOS and GOARCH. Docker's legacy builder runs every stage
+# before the one that it is asked for, so this one comes first, and does nothing without GOOS.
+FROM ${BASE} AS plugin
+ARG GOOS=""
+ARG GOARCH=""
+COPY . /src
+RUN [ -z "$GOOS" ] || { /src/deploy/packages.sh download \
+ && HOME=/tmp/home /src/deploy/plugin.sh /plugin && rm -rf /tmp/home; }
+CMD ["sh", "-c", "cat /plugin/kubectl-quorate*"]
 
 # runtime: the libraries that our programs load (object stores load libcurl), a user, and the programs' other names.
 FROM ${BASE} AS runtime
@@ -28,8 +39,7 @@ LABEL org.opencontainers.image.title=quorate \
       org.opencontainers.image.licenses=Apache-2.0
 CMD ["/usr/local/bin/quorate-server"]
 
-# context: copies the programs from BIN in the build context. Docker's legacy builder runs every stage before the one that
-# it is asked for, so this one must not fail in a clean clone.
+# context: copies the programs from BIN in the build context. For the legacy builder, it must not fail in a clean clone.
 FROM ${BASE} AS context
 ARG BIN=build/release/bin
 COPY . /context
@@ -37,10 +47,13 @@ RUN mkdir /programs && cd /context \
  && if [ -e "$BIN/quorate-server" ]; then cp "$BIN/quorate-server" "$BIN/quoratectl" "$BIN/quorate-operator" /programs/; \
     else echo "$BIN has no programs, so the target prebuilt is not usable"; fi
 
-# prebuilt: the image with those programs.
+# prebuilt: the image with those programs. A missing library is only a warning with the legacy builder, which sets no
+# TARGETARCH: it also runs this stage on its way to the last one, which does not use these programs.
 FROM runtime AS prebuilt
 COPY --from=context /programs/ /usr/local/bin/
-RUN ! ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'
+ARG TARGETARCH
+RUN if ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'; then \
+      echo "for the target prebuilt, BASE must be the system that compiled the programs"; [ -z "$TARGETARCH" ]; fi
 USER 65532:65532
 
 # build: compiles in the image; only its results go on. A compiler needs 2 GB, so JOBS follows the memory by default.

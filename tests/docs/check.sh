@@ -43,7 +43,7 @@ marked() {
 
 is_there() {  # PAGE PATH: from the root, beside the page, or in foundation/
   local path=${2%/} base
-  for base in . "$(dirname "$1")" foundation; do
+  for base in . "${1%/*}" foundation; do
     [ -e "$base/$path" ] && return 0
   done
   return 1
@@ -77,7 +77,7 @@ paths() {
 reach() {
   local page near far
   links_of() { sed '/^```/,/^```/d' "$1" | grep -oE '\]\([^)#]+\.md' | cut -c3- | grep -v '^http' |
-    while read -r page; do realpath --relative-to=. "$(dirname "$1")/$page"; done; }
+    (cd "$(dirname "$1")" && xargs -r realpath --relative-to="$ROOT"); }
   near=$(links_of README.md | sort -u)
   far=$(for page in $near; do links_of "$page"; done | sort -u)
   for page in "${MANUAL[@]}"; do
@@ -90,12 +90,14 @@ headings() { sed '/^```/,/^```/d' "$1" | sed -nE 's/^#+ +//p' | tr -d '`' | tr '
 
 anchors() {
   local page link target count=0
+  local -A headings_of
   for page in "${PAGES[@]}"; do
     while read -r link; do
       count=$((count + 1))
       target=$page
-      [[ $link == '#'* ]] || target=$(dirname "$page")/${link%%#*}
-      [ -f "$target" ] && headings "$target" | grep -xF -- "${link#*#}" >/dev/null || complain "$page: there is no $link"
+      [[ $link == '#'* ]] || target=${page%"${page##*/}"}${link%%#*}
+      [[ ! -f $target || -n ${headings_of[$target]:-} ]] || headings_of[$target]=$(headings "$target")
+      [[ $'\n'${headings_of[$target]:-}$'\n' == *$'\n'"${link#*#}"$'\n'* ]] || complain "$page: there is no $link"
     done < <(sed '/^```/,/^```/d' "$page" | grep -oE '\]\([^) ]*#[^) ]+' | cut -c3- | grep -v '^http' || true)
   done
   ((count > 5)) || complain "only $count links to headings were found in the pages; is this check blind?"
@@ -134,7 +136,7 @@ options() {
       pull | no-cache) continue ;;                                                                    # docker's
       etcd-prefix) continue ;;                                                                        # kube-apiserver's
     esac
-    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/release.sh deploy/image.sh \
+    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/plugin.sh deploy/release.sh deploy/image.sh \
       deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
   done
 }

@@ -1,8 +1,11 @@
 #!/usr/bin/env bash
-# Builds the Dockerfile from a clean clone of HEAD with Docker's legacy builder, in a container with 5 GB of memory.
-# The daemon is Debian 12's. It runs from a temporary directory, and leaves the host's network and any other Docker alone.
+# Builds the Dockerfile with Docker's legacy builder, in a container with 5 GB of memory, and the plugin. The context is
+# a clone of HEAD as Git for Windows makes it. With the argument "quick", no C++ is compiled.
+# The daemon is Debian's. It runs from a temporary directory, and leaves the host's network and any other Docker alone.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=../../deploy/lib/debian.sh
+. "$ROOT/deploy/lib/debian.sh"
 BASE=docker.io/library/debian:trixie-slim
 WORK=$(mktemp -d)
 
@@ -23,8 +26,8 @@ trap clean_up EXIT
   STORAGE_DRIVER=vfs buildah --root "$images/store" --runroot "$images/run" push --quiet "$1" "docker-archive:$2:$1"' \
   "$ROOT/deploy" "$BASE" "$WORK/base.tar"
 cd "$WORK"
-apt-get download -q docker.io 2>/dev/null
-dpkg-deb --extract docker.io_*.deb docker
+unpack_debian_package docker.io docker
+[ -x docker/usr/bin/docker ] || unpack_debian_package docker-cli docker  # Debian 13
 export PATH=$WORK/docker/usr/sbin:$WORK/docker/usr/bin:$PATH DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 export DOCKER_BUILDKIT=0
 
@@ -33,16 +36,36 @@ printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.contai
 containerd --config containerd.toml --root "$WORK/containerd" --state "$WORK/containerd-state" \
   --address "$WORK/containerd.sock" 2>containerd.log &
 RUNTIME=$!
-printf '{"deprecated-key-path": "%s/key.json"}\n' "$WORK" >daemon.json
+echo '{}' >daemon.json
+if [[ $(dockerd --version) == *" 20."* ]]; then  # later versions reject these settings
+  printf '{"deprecated-key-path": "%s/key.json", "oom-score-adjust": 0}\n' "$WORK" >daemon.json
+fi
 dockerd --config-file daemon.json --host "$DOCKER_HOST" --containerd "$WORK/containerd.sock" --data-root "$WORK/data" \
   --exec-root "$WORK/exec" --pidfile "$WORK/docker.pid" --bridge none --iptables=false --ip-forward=false --ip-masq=false \
-  --oom-score-adjust 0 2>docker.log &
+  2>docker.log &
 DAEMON=$!
 timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.5; done' || { tail docker.log >&2; fail "dockerd does not start"; }
 
 docker load --quiet --input base.tar
-git clone --quiet "$ROOT" clone
-docker build --network host --memory 5g --tag quorate clone | tee build.log | { grep -E '^Step |jobs$' || true; } ||
+# Behind a proxy, the download of Go needs the CAs that were added to this machine.
+cp -rL /usr/local/share/ca-certificates authorities
+printf 'FROM %s\nCOPY . /usr/local/share/ca-certificates/\n' "$BASE" >authorities/Dockerfile
+docker build --quiet --tag "$BASE" authorities
+git clone --quiet --config core.autocrlf=true "$ROOT" clone
+
+# This daemon has no bridge, so builds use the host's network.
+docker() { if [ "$1" = build ]; then command docker build --network host "${@:2}"; else command docker "$@"; fi; }
+export -f docker
+clone/deploy/plugin.sh --docker plugin >plugin.log 2>&1 || { tail -30 plugin.log >&2; fail "the plugin does not build"; }
+plugin/kubectl-quorate --help >/dev/null || fail "the plugin does not run"
+
+# The legacy builder passes through the stage prebuilt, also with programs whose libraries the image lacks.
+docker build --quiet --target prebuilt clone || fail "the stage prebuilt fails in a clean clone"
+for program in quorate-server quoratectl quorate-operator; do install -D /usr/bin/jq "clone/build/release/bin/$program"; done
+docker build --target prebuilt clone | grep 'libjq.*not found' || fail "a missing library is not just a warning"
+[ "${1:-}" != quick ] || exit 0
+
+docker build --memory 5g --tag quorate clone | tee build.log | { grep -E '^Step |jobs$' || true; } ||
   { tail -30 build.log >&2; fail "docker build"; }
 grep -qE '^compiling with [12] jobs' build.log || fail "the number of jobs does not follow the memory limit"
 for program in etcd quorate-operator; do docker run --rm --network none quorate "$program" --version; done
