@@ -55,14 +55,14 @@ PACKAGES_build=(
 )
 PACKAGES_download=(ca-certificates curl=curl python3=python3 zstd=zstd bzip2=bzip2 util-linux=flock)
 SCRIPT_TOOLS=("${PACKAGES_download[@]}" jq=jq openssl=openssl procps=pgrep)
-PACKAGES_processes=("${SCRIPT_TOOLS[@]}" 'libnss-wrapper=lib*/libnss_wrapper.so')
+PACKAGES_processes=("${SCRIPT_TOOLS[@]}" gcc=cc libc6-dev=include/netdb.h)
 PACKAGES_cluster=(
   "${SCRIPT_TOOLS[@]}" containerd=containerd runc=runc containernetworking-plugins=lib/cni/ptp iptables=iptables
   conntrack=conntrack iproute2=ip util-linux=nsenter buildah=buildah debootstrap=debootstrap
 )
 PACKAGES_tests=("${SCRIPT_TOOLS[@]}" bc=bc git=git iproute2=ip tzdata=share/zoneinfo/Europe/Berlin)
 PACKAGES_strace=(strace=strace)
-PACKAGES_extended=(nodejs=node npm=npm python3-pip=pip3 iptables=iptables "${PACKAGES_strace[@]}")
+PACKAGES_extended=(nodejs=node npm=npm python3-pip=pip3 iptables=iptables e2fsprogs=mkfs.ext4 "${PACKAGES_strace[@]}")
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
 PACKAGES_postgresql=(postgresql)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck git=git python3-pip=pip3)

@@ -84,4 +84,3 @@ build() {
   ninja -C "$BUILD" -j "$(build_jobs)" "$@" 2>&1 | thin_progress || die "the build failed; see above"
   say "built in $((SECONDS - begin)) s"
 }
-need_go_and_node() { need_go; }

@@ -34,8 +34,9 @@ refuses 'this is Darwin' check_system "$WORK/none"
 fake uname aarch64 && fake go go1.19
 refuses 'is aarch64' check_system "$WORK/debian"
 # The system is checked before Go, also by a bash without EPOCHREALTIME.
+fake uname Darwin
 for script in deploy/quickstart.sh tests/run.sh; do
-  refuses 'needs root on Debian 12' bash -c 'unset EPOCHREALTIME; . "$0"' "$ROOT/$script"
+  refuses 'needs Linux' bash -c 'unset EPOCHREALTIME; . "$0"' "$ROOT/$script"
 done
 grep -q '^### On a laptop' "$ROOT/README.md" || die "the README lacks the section that the scripts point to"
 
