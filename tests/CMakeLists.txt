@@ -19,3 +19,12 @@ foreach(folder
     install docs bench conformance clients chaos storage_faults partial_failures e2e fuzz helm neighbours release samples tiers)
   add_subdirectory(${folder})
 endforeach()
+
+quorate_collect(targets "${CMAKE_CURRENT_SOURCE_DIR}" BUILDSYSTEM_TARGETS)
+add_dependencies(all_tests ${targets})
+
+# Plain ctest runs the quick tests, and "ctest -C all" sees every test.
+get_target_property(quick_tests quick_tests MANUALLY_ADDED_DEPENDENCIES)
+list(TRANSFORM quick_tests REPLACE "_test$" "")
+configure_file(tiers/quick.cmake.in quick.cmake @ONLY)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_BINARY_DIR}/quick.cmake")

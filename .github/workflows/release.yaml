@@ -1,6 +1,5 @@
-# For a tag vX.Y.Z: runs the tests, pushes the signed image and charts to this repository's owner on ghcr.io, and drafts a
-# GitHub release with the files. Both jobs run in Debian 13. They are privileged, because they build images and run a
-# Kubernetes.
+# For a tag vX.Y.Z: checks the tag, runs CI and the release gate, pushes the signed image and charts to this repository's
+# owner on ghcr.io, and drafts a GitHub release with the files. The last job is privileged, because it builds images.
 name: release
 
 on:
@@ -15,11 +14,26 @@ defaults:
     shell: bash
 
 jobs:
-  test:
+  tag:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
+        with: {persist-credentials: false}
+      - name: Check that the tag is the version
+        run: grep -F "project(quorate VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
+
+  ci:
+    needs: tag
     uses: ./.github/workflows/test.yaml
 
+  gate:
+    needs: tag
+    uses: ./.github/workflows/test.yaml
+    with: {gate: true}
+
   release:
-    needs: test
+    needs: [ci, gate]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     permissions:
@@ -33,10 +47,6 @@ jobs:
       GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
-      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444  # v5.0.0
-        with: {node-version: 24, package-manager-cache: false}
-      - name: Check that the tag is the version
-        run: grep -F "project(quorate VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       - name: Log in to the registry
         run: |
           deploy/packages.sh release

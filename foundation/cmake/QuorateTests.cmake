@@ -32,18 +32,26 @@ function(quorate_test_library name)
   target_link_libraries(quorate_${name} PRIVATE quorate::options ${L_LINKS} PUBLIC ${L_USES})
 endfunction()
 
-# Builds the programs that the default tier of tests/run.sh needs. tests/tiers/select.sh has the rules for the tiers.
+# These targets build what plain ctest, the default tier of tests/run.sh, and the other tiers need. tests/tiers/catalog.py has
+# the rules for the tiers.
+add_custom_target(quick_tests ALL)
 add_custom_target(default_tier)
+add_custom_target(all_tests)
+add_dependencies(all_tests default_tier)
 add_dependencies(default_tier quorate-server quoratectl quorate-operator)
 
 set(QUORATE_NO_TEST_RAN "PASSED +. 0 tests")  # GoogleTest succeeds if its filter matches nothing
 
-# quorate_test(<name> [APART [EXTENDED filter]] SOURCES ... USES ... [LINKS ...] LABELS ... [TIMEOUT seconds] [COST number]):
+# quorate_test(<name> [APART [EXTENDED filter | EXCEPT filter]] SOURCES ... USES ... [LINKS ...] LABELS ... [TIMEOUT seconds]
+#              [COST seconds] [ENVIRONMENT VARIABLE=value]):
 # defines the test program <name>_test. It runs as one ctest test, because a process for each TEST would cost more than most of
 # them, and a server that they share would be started for each. With APART, each TEST is a ctest test, so that long ones run in
-# parallel; those that match the GoogleTest filter EXTENDED belong to the extended tier. The tests with the highest COST start first.
+# parallel; those that match the GoogleTest filter EXTENDED belong to the extended tier, and those that match EXCEPT are left to a
+# slow test. The tests with the highest COST start first.
+#
+# A unit test of the default tier that starts no other program (test_peers) is also a quick test.
 function(quorate_test name)
-  cmake_parse_arguments(T "APART" "TIMEOUT;COST;EXTENDED" "SOURCES;USES;LINKS;LABELS" ${ARGN})
+  cmake_parse_arguments(T "APART" "TIMEOUT;COST;EXTENDED;EXCEPT;ENVIRONMENT" "SOURCES;USES;LINKS;LABELS" ${ARGN})
   if(NOT T_TIMEOUT)
     set(T_TIMEOUT 60)
   endif()
@@ -62,33 +70,49 @@ function(quorate_test name)
   else()
     target_precompile_headers(${name}_test REUSE_FROM quorate_precompiled_test)
   endif()
-  if("default" IN_LIST T_LABELS OR NOT T_LABELS MATCHES "conformance|extended|slow")
+  if("default" IN_LIST T_LABELS OR NOT T_LABELS MATCHES "conformance|lint|extended|slow")
     add_dependencies(default_tier ${name}_test)
+    if("unit" IN_LIST T_LABELS AND NOT "quorate::test_peers" IN_LIST T_USES)
+      add_dependencies(quick_tests ${name}_test)
+    endif()
   endif()
   if(T_APART AND T_EXTENDED)
     quorate_discover_tests(${name} "-${T_EXTENDED}" ${T_LABELS})
     quorate_discover_tests(${name} "${T_EXTENDED}" ${T_LABELS} extended)
   elseif(T_APART)
-    quorate_discover_tests(${name} "*" ${T_LABELS})
+    quorate_discover_tests(${name} "*-${T_EXCEPT}" ${T_LABELS})
   else()
-    add_test(NAME ${name} COMMAND ${name}_test --gtest_brief=1)
-    set_tests_properties(${name} PROPERTIES LABELS "${T_LABELS}" TIMEOUT 600 COST ${T_COST})
+    add_test(NAME ${name} COMMAND ${name}_test)
+    set_tests_properties(${name} PROPERTIES LABELS "${T_LABELS}" TIMEOUT 600 COST ${T_COST} ENVIRONMENT "${T_ENVIRONMENT}")
   endif()
 endfunction()
 
 # quorate_discover_tests(<name> <filter> <label>...): part of quorate_test(), whose arguments it reads.
 function(quorate_discover_tests name filter)
   list(TRANSFORM ARGN PREPEND "LABELS;" OUTPUT_VARIABLE labels)  # the module would take a second label for a property
+  list(TRANSFORM T_ENVIRONMENT PREPEND "ENVIRONMENT;" OUTPUT_VARIABLE environment)
   gtest_discover_tests(${name}_test TEST_PREFIX "${name}." TEST_FILTER "${filter}" DISCOVERY_MODE PRE_TEST NO_PRETTY_VALUES
-    PROPERTIES ${labels} TIMEOUT ${T_TIMEOUT} COST ${T_COST})
+    DISCOVERY_TIMEOUT 120 PROPERTIES ${labels} ${environment} TIMEOUT ${T_TIMEOUT} COST ${T_COST})
 endfunction()
 
 # quorate_short_test(<name> <target> [ARGUMENTS ...] [ENVIRONMENT VARIABLE=value...] LABELS ...): adds the test <name>.short to
-# the default tier. It is a short run of a seeded test whose full run is in the extended tier.
+# the default tier. It is a short run of a seeded test with a longer run in the extended tier, which replaces it when both tiers run.
 function(quorate_short_test name target)
   cmake_parse_arguments(S "" "" "ARGUMENTS;ENVIRONMENT;LABELS" ${ARGN})
   add_test(NAME ${name}.short COMMAND $<TARGET_FILE:${target}> ${S_ARGUMENTS})
-  set_tests_properties(${name}.short PROPERTIES LABELS "${S_LABELS};default" ENVIRONMENT "${S_ENVIRONMENT}" TIMEOUT 300 COST 20
+  set_tests_properties(${name}.short PROPERTIES LABELS "${S_LABELS};default;short" ENVIRONMENT "${S_ENVIRONMENT}" TIMEOUT 300 COST 20
     FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}")
   add_dependencies(default_tier ${target})
+endfunction()
+
+# quorate_collect(<variable> <directory> <property>): the values of a property in all subdirectories of a directory.
+function(quorate_collect variable directory property)
+  set(values "")
+  get_directory_property(children DIRECTORY "${directory}" SUBDIRECTORIES)
+  foreach(child IN LISTS children)
+    get_directory_property(own DIRECTORY "${child}" ${property})
+    quorate_collect(below "${child}" ${property})
+    list(APPEND values ${own} ${below})
+  endforeach()
+  set(${variable} "${values}" PARENT_SCOPE)
 endfunction()

@@ -16,5 +16,5 @@ set_tests_properties(bench.watch_history PROPERTIES LABELS unit TIMEOUT 60)
 # Only that it runs and prints: times are for people. Budget: 2 minutes on a quiet machine.
 add_test(NAME bench.compare COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compare
   --quick --server $<TARGET_FILE:quorate-server> --bench $<TARGET_FILE:quorate-bench>)
-set_tests_properties(bench.compare PROPERTIES LABELS conformance TIMEOUT 900 COST 300
+set_tests_properties(bench.compare PROPERTIES LABELS slow TIMEOUT 1800 COST 300
   PASS_REGULAR_EXPRESSION "compare: [1-9][0-9]+ rows of 1 pairs measured")

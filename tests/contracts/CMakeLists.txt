@@ -7,4 +7,4 @@ quorate_test(contracts APART
 quorate_test(contracts_kube
   SOURCES eviction_contract.cc kube_contract.cc kube_contract_test.cc widget_definition.cc
   USES operator_kube sim_kube sim io base test_peers LINKS vendor::json
-  LABELS contract TIMEOUT 120)
+  LABELS contract TIMEOUT 120 COST 25)

@@ -9,7 +9,7 @@ set_tests_properties(helm.permissions PROPERTIES LABELS unit TIMEOUT 60)
 
 # Without conda-forge, this one first compiles Helm 3.
 add_test(NAME helm.cluster_chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_chart.sh)
-set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOUT 1200)
+set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOUT 1200 COST 45)
 
-add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -trimpath -gcflags=all=-dwarf=false ./...)
-set_tests_properties(plugin PROPERTIES LABELS unit TIMEOUT 600 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")
+add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -buildvcs=false -trimpath -gcflags=all=-dwarf=false ./...)
+set_tests_properties(plugin PROPERTIES LABELS unit TIMEOUT 600 COST 40 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

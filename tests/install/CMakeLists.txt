@@ -1,9 +1,9 @@
 # What is built runs outside the checkout: installed, as Debian packages, and by kustomize from a git URL.
 add_test(NAME install.outside_the_checkout COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh ${PROJECT_BINARY_DIR})
-set_tests_properties(install.outside_the_checkout PROPERTIES LABELS conformance TIMEOUT 600 COST 350)
+set_tests_properties(install.outside_the_checkout PROPERTIES LABELS conformance TIMEOUT 600 COST 150)
 
 # The scripts of deploy/, on a fake host and a fake Kubernetes.
-foreach(name host quickstart)
+foreach(name host quickstart tools)
   add_test(NAME install.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
   set_tests_properties(install.${name} PROPERTIES LABELS unit TIMEOUT 60)
 endforeach()

@@ -2,7 +2,7 @@
 quorate_test_library(raft_model SOURCES events.cc member.cc promises.cc scenarios.cc space.cc transcript.cc USES raft wire base)
 quorate_test(model APART SOURCES model_test.cc USES raft_model LABELS sim TIMEOUT 120)
 
-# More than 10^7 distinct states, by hand: ctest -L slow -R model.
+# More than 10^7 distinct states, by hand: tests/run.sh --slow model
 add_test(NAME model.ten_million_states COMMAND model_test)
 set_tests_properties(model.ten_million_states PROPERTIES LABELS slow TIMEOUT 3600
   ENVIRONMENT QUORATE_MODEL_STATES=1600000)

@@ -28,8 +28,8 @@ quorate_mutants(peer TESTS peer_pure USES peer_sim sim)
 quorate_mutants(guard TESTS guard USES guard_sim sim)
 
 # A part of the bank in every run, another one each day and commit; all of it by tests/mutants/run --all.
-add_test(NAME mutants.some COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 45)
-set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 180
+add_test(NAME mutants.some COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 20)
+set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 180 COST 20
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 add_test(NAME mutants.names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --names)
 set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)

@@ -1,10 +1,10 @@
 # Tests with the real programs and libraries that Quorate works with, without a Kubernetes. Those with one are in e2e.
 foreach(name alerts olm)
   add_test(NAME neighbours.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
-  set_tests_properties(neighbours.${name} PROPERTIES LABELS "contract;extended" TIMEOUT 1200)
+  set_tests_properties(neighbours.${name} PROPERTIES LABELS "contract;extended" TIMEOUT 1200 COST 10)
 endforeach()
 
 # With the flags of build.sh, so that both use the same compiled packages.
-add_test(NAME neighbours.vet COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} vet -trimpath -gcflags=all=-dwarf=false ./...)
-set_tests_properties(neighbours.vet PROPERTIES LABELS "contract;extended" TIMEOUT 1800 PROCESSORS 2
+add_test(NAME neighbours.vet COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} vet -buildvcs=false -trimpath -gcflags=all=-dwarf=false ./...)
+set_tests_properties(neighbours.vet PROPERTIES LABELS "contract;extended" TIMEOUT 1800 COST 300
                      ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local;GOGC=400")

@@ -2,7 +2,7 @@
 add_test(NAME partial_failures.short COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --duration 3s --timeout 4m
   stuck-watchers mixed leases-follower-10ms renewal-burst-follower cancelled-keep-alives restart tenant-history
   disk-stall-follower disk-reads-hang disk-full-follower link-deaf-leader link-cut fan-out-streams slow-json-list paused-client)
-set_tests_properties(partial_failures.short PROPERTIES LABELS chaos TIMEOUT 1800 COST 100 SKIP_RETURN_CODE 77
+set_tests_properties(partial_failures.short PROPERTIES LABELS chaos TIMEOUT 1800 COST 190
   ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 
 # A sample of the client matrix. A stall of 3 s makes a member drain, and is far from every timeout and TTL.
@@ -10,5 +10,9 @@ add_test(NAME partial_failures.matrix_sample COMMAND ${CMAKE_CURRENT_SOURCE_DIR}
   --clients go,*ctl,python-*,node stall-3s)
 add_test(NAME partial_failures.matrix COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --matrix)
 set_tests_properties(partial_failures.matrix_sample partial_failures.matrix PROPERTIES LABELS chaos TIMEOUT 1800
-  SKIP_RETURN_CODE 77 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
+  COST 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 set_tests_properties(partial_failures.matrix PROPERTIES LABELS slow TIMEOUT 10800 RUN_SERIAL TRUE)
+
+add_test(NAME partial_failures.cgroups COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR}/cluster test -v -count=1 -vet=off -trimpath
+  -gcflags=all=-dwarf=false cgroup.go cgroup_test.go)
+set_tests_properties(partial_failures.cgroups PROPERTIES LABELS chaos TIMEOUT 600 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

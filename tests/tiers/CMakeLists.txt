@@ -1,5 +1,12 @@
-add_test(NAME tiers.every_test_is_in_one COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${PROJECT_BINARY_DIR})
-set_tests_properties(tiers.every_test_is_in_one PROPERTIES LABELS unit TIMEOUT 120)
+# Exit code 77 means "skipped" for every test. CMake 3.25 cannot change a test of another directory, but ctest can, and it
+# reads this directory last.
+quorate_collect(tests "${PROJECT_SOURCE_DIR}/tests" TESTS)
+file(CONFIGURE OUTPUT skips.cmake CONTENT "set_tests_properties(${tests} PROPERTIES SKIP_RETURN_CODE 77)\n")
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_BINARY_DIR}/skips.cmake")
+
+add_test(NAME tiers.every_test_is_in_one COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/check.py ${PROJECT_BINARY_DIR})
+add_test(NAME tiers.runner COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/runner_test.py)
+set_tests_properties(tiers.every_test_is_in_one tiers.runner PROPERTIES LABELS unit TIMEOUT 600 COST 20)
 
 # The slow tests that run a script or a test program with larger settings. Each has a row in slow.txt, as do the slow
 # tests that other directories define.
@@ -7,7 +14,7 @@ set_tests_properties(tiers.every_test_is_in_one PROPERTIES LABELS unit TIMEOUT 1
 # quorate_slow_test(<name> [VARIABLE=value...] <command>...): the command runs in the root of the repository.
 function(quorate_slow_test name)
   add_test(NAME ${name} COMMAND env ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 10800 RUN_SERIAL TRUE
+  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 10800 SKIP_RETURN_CODE 77
     FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}" ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endfunction()
 
@@ -18,16 +25,31 @@ quorate_slow_test(conformance.etcd_migration python3 -B tests/server/app/scripts
 quorate_slow_test(platforms.arm64 tests/release/arm64.sh)
 quorate_slow_test(platforms.dockerfile tests/release/dockerfile.sh)
 quorate_slow_test(platforms.oldest_kubernetes tests/release/kubernetes_version.sh --oldest mission cluster_chart)
-quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission scale repair users)
+quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission membership users)
 
 quorate_slow_test(debian13.default deploy/debian13.sh tests/run.sh)
 quorate_slow_test(debian13.rollback tests/release/debian13.sh rollback)
 quorate_slow_test(debian13.storage_faults tests/release/debian13.sh faults)
 
-quorate_slow_test(sanitizers.thread tests/sanitizers/run thread --chaos 2)
-quorate_slow_test(sanitizers.address tests/sanitizers/run address --chaos 2)
+foreach(kind thread address)
+  quorate_slow_test(sanitizers.${kind}.server tests/sanitizers/run ${kind} --group server --chaos 2)
+  quorate_slow_test(sanitizers.${kind}.operator tests/sanitizers/run ${kind} --group operator)
+  quorate_slow_test(sanitizers.${kind}.backup tests/sanitizers/run ${kind} --group backup)
+endforeach()
 
-quorate_slow_test(tidy.lint_all tests/tidy/lint.py --since f95134ee --added)
+# The full size of the tests of which CI runs a sample.
+quorate_slow_test(full.cluster_sim $<TARGET_FILE:cluster_sim_test> --gtest_filter=SimTest.FreshSeeds*)
+quorate_slow_test(full.operator QUORATE_SEEDS=2000 $<TARGET_FILE:operator_scenarios_test> --gtest_filter=*Seeds*)
+quorate_slow_test(full.operator_states QUORATE_STATES=2000000 $<TARGET_FILE:operator_states_test>)
+quorate_slow_test(full.planner QUORATE_WALKS=300 $<TARGET_FILE:operator_plan_test>)
+quorate_slow_test(full.malformed_objects QUORATE_RUNS=100 $<TARGET_FILE:operator_malformed_test>)
+quorate_slow_test(full.requests $<TARGET_FILE:requests_test> --gtest_filter=RequestsTest.*)
+quorate_slow_test(full.command_lines $<TARGET_FILE:ctl_differential_test>)
+quorate_slow_test(full.starts $<TARGET_FILE:quorate-starts> --starts 200 --jobs 8)
+quorate_slow_test(full.certificates python3 -B tests/conformance/certificates/compare.py --bin ${PROJECT_BINARY_DIR}/bin)
+quorate_slow_test(full.chaos tests/chaos/run --minutes 2 --round-seconds 60 --members 0 --faults 13)
+
+quorate_slow_test(tidy.lint_all tests/tidy/lint.py --build ${PROJECT_BINARY_DIR} --since f95134ee --added)
 quorate_slow_test(tidy.thread_safety tests/tidy/thread-safety.sh)
 
 quorate_slow_test(seeds.cluster_sim $<TARGET_FILE:quorate-sim> --hours 0.17)
@@ -46,8 +68,8 @@ quorate_slow_test(seeds.requests QUORATE_REQUESTS=50000 $<TARGET_FILE:requests_t
 quorate_slow_test(seeds.command_lines QUORATE_LINES=20000 $<TARGET_FILE:ctl_differential_test>)
 quorate_slow_test(seeds.starts $<TARGET_FILE:quorate-starts> --starts 2000 --jobs 8)
 
-quorate_slow_test(chaos.long tests/chaos/run --minutes 20 --members 0 --seed commit)
-quorate_slow_test(chaos.delays tests/chaos/run --delays --minutes 20 --pause-ms 50 --seed commit)
+quorate_slow_test(chaos.long tests/chaos/run --minutes 20 --members 0)
+quorate_slow_test(chaos.delays tests/chaos/run --delays --minutes 20 --pause-ms 50)
 quorate_slow_test(chaos.kill_all tests/chaos/run --kill-all 200)
 quorate_slow_test(storage_faults.all python3 -B tests/storage_faults/sweep.py)
 
@@ -56,9 +78,8 @@ quorate_slow_test(partial_failures.five_with_tls tests/partial_failures/run --me
 quorate_slow_test(partial_failures.distant tests/partial_failures/run --round-trip 80ms writers-* mixed renewal-*
   disk-stall-* link-*)
 quorate_slow_test(partial_failures.etcd tests/partial_failures/run --server etcd --timeout 2m)
-set_tests_properties(partial_failures.all partial_failures.five_with_tls partial_failures.distant partial_failures.etcd
-  PROPERTIES SKIP_RETURN_CODE 77)
 
+quorate_slow_test(fuzz.all tests/fuzz/run --seconds 10)
 quorate_slow_test(fuzz.long tests/fuzz/run --seconds 60)
 
 quorate_slow_test(bench.operator_memory QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test>)

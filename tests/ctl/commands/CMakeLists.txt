@@ -3,10 +3,10 @@ quorate_test(ctl_commands SOURCES command_line_test.cc completion_test.cc number
     txn_text_test.cc
   USES ctl_cli etcdclient io net sim ctl_backup_commands ctl_etcd_commands LABELS unit)
 quorate_test(ctl_conformance APART SOURCES cluster_health_test.cc etcdctl_test.cc masks.cc waiting_commands_test.cc
-  USES base proto test_peers LABELS conformance TIMEOUT 300)
+  USES base proto test_peers LABELS conformance TIMEOUT 300 COST 10)
 add_dependencies(ctl_conformance_test quoratectl quorate-server)
 quorate_test(ctl_differential APART SOURCES differential_test.cc masks.cc command_generator.cc command_generator_auth.cc
-  USES base etcdclient proto test_peers LABELS conformance TIMEOUT 600 COST 400)
+  USES base etcdclient proto test_peers LABELS conformance TIMEOUT 600 COST 40 ENVIRONMENT QUORATE_LINES=480)
 add_dependencies(ctl_differential_test quoratectl)
 quorate_short_test(ctl_differential ctl_differential_test ENVIRONMENT QUORATE_LINES=160 LABELS conformance)
 

@@ -16,7 +16,7 @@ quorate_test(tls_process APART SOURCES dual_listener_test.cc tls_process_test.cc
   USES test_members test_peers etcdclient base net storage http LABELS conformance TIMEOUT 120)
 add_dependencies(tls_process_test quorate-server quoratectl)
 quorate_test(full_store APART SOURCES full_store_process_test.cc
-  USES test_members test_peers etcdclient base net storage http LABELS conformance TIMEOUT 180)
+  USES test_members test_peers etcdclient base net storage http LABELS conformance TIMEOUT 180 COST 20)
 add_dependencies(full_store_test quorate-server)
 quorate_test(bad_input_process SOURCES bad_input_process_test.cc
   USES test_members test_peers etcdclient base net peer raft storage wire LABELS conformance TIMEOUT 120)
@@ -24,6 +24,6 @@ add_dependencies(bad_input_process_test quorate-server)
 # Features that users reach through command lines, HTTP and other people's client libraries.
 foreach(name data_directory diagnostics draining drop_in)
   add_test(NAME server_scripts.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${name}_test.py)
-  set_tests_properties(server_scripts.${name} PROPERTIES LABELS conformance TIMEOUT 600 COST 100
+  set_tests_properties(server_scripts.${name} PROPERTIES LABELS conformance TIMEOUT 600 COST 50
     ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()

@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# prepare.sh: builds what a tier needs, so that nothing compiles beside the end-to-end tests. runner.py calls it.
+#
+# Usage: tests/tiers/prepare.sh TIER e2e|no-e2e [SLOW_PART...]
+set -euo pipefail
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=../../deploy/lib/output.sh
+. "$ROOT/deploy/lib/output.sh"
+# shellcheck source=../../deploy/lib/build.sh
+. "$ROOT/deploy/lib/build.sh"
+
+tier=$1 e2e=$2 target=default_tier parts=(kubernetes etcd minio gojq tools) neighbours=()
+shift 2
+[ "$tier" = default ] || target=all_tests parts+=(helm3)
+[[ $tier == default || $tier == slow ]] || parts+=(azurite gcs promtool actionlint)
+for name in "$@"; do
+  case $name in
+    e2e.gitops) neighbours+=(gitops) ;;
+    e2e.cert_manager) neighbours+=(cert-manager) ;;
+    e2e.prometheus) parts+=(prometheus) ;;
+  esac
+done
+
+mkdir -p "$BUILD"
+PHASES=$BUILD/tests.phases
+: >"$PHASES"
+phase build
+if [[ $e2e == e2e && $QUORATE_PODS == containers ]]; then
+  parts+=(coredns pause)
+  prepare_base_image
+fi
+prepare_parts "${parts[@]}"
+build "$target"
+phase "Go programs"
+"$ROOT/deploy/plugin.sh"
+for name in "${neighbours[@]}"; do "$ROOT/tests/neighbours/build.sh" "$name" >/dev/null; done
+phase "etcd, Kubernetes and object stores"
+finish_parts
+PHASES=$PHASES "$ROOT/deploy/local/parts.sh" "${parts[@]}" >/dev/null
+tell_phases

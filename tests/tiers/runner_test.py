@@ -1,0 +1,160 @@
+"""Tests runner.py on a small ctest project without .git, whose tests are shell scripts."""
+
+import fcntl
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+PROJECT = """
+cmake_minimum_required(VERSION 3.25)
+project(sample NONE)
+enable_testing()
+function(sample name)
+  add_test(NAME ${name} COMMAND sh -c "echo ${name} >>build/ran; touch build/${name}; . build/${name}"
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS "${ARGN}" SKIP_RETURN_CODE 77 FAIL_REGULAR_EXPRESSION "0 tests ran")
+endfunction()
+sample(unit unit)
+sample(seeds.short sim short)
+sample(seeds sim extended)
+sample(lint lint)
+foreach(name server.a.one e2e.code e2e.docs optional)
+  sample(${name} slow)
+endforeach()
+sample(setup e2e)
+set_tests_properties(setup PROPERTIES FIXTURES_SETUP stage)
+set_tests_properties(e2e.code e2e.docs PROPERTIES FIXTURES_REQUIRED stage)
+"""
+PARTS = """
+server.a.one  3  gate  server  1  runs alone
+e2e.code      4  gate  code    2  shares the stage
+e2e.docs      5  gate  all     2  reads the docs
+optional      9  -     code    1  is not in the gate
+"""
+GATE = ["e2e.code", "e2e.docs", "server.a.one", "setup"]
+GTEST_SKIP = "printf '[ RUN      ] Suite.Case\\na.cc:3: Skipped\\nskipped: needs root\\n[  SKIPPED ] Suite.Case\\n'"
+
+
+class RunnerTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.root = pathlib.Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.root)
+        shutil.copytree(HERE, self.root / "tests/tiers")
+        self.write("CMakeLists.txt", PROJECT)
+        self.write("tests/tiers/slow.txt", PARTS)
+        self.write("tests/tiers/prepare.sh", "#!/bin/sh\ntouch build/prepare; . build/prepare")
+        self.write("server/a.cc", "old\n")
+        subprocess.run(["cmake", "-S", ".", "-B", "build/release"], cwd=self.root, check=True, capture_output=True)
+        self.pods, self.output = "containers", ""
+
+    def write(self, name: str, text: str) -> None:
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def start(self, arguments: str) -> subprocess.Popen[str]:
+        self.write("build/ran", "")
+        return subprocess.Popen([sys.executable, "tests/tiers/runner.py", *arguments.split()], cwd=self.root, text=True,
+                                env=os.environ | {"QUORATE_PODS": self.pods, "QUORATE_SEED_BASE": "42"},
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+    def expect(self, arguments: str, status: int, ran: list[str]) -> None:
+        runner = self.start(arguments)
+        self.output = runner.communicate()[0]
+        self.assertEqual((runner.returncode, sorted((self.root / "build/ran").read_text().split())), (status, ran),
+                         self.output)
+
+    def test_ci_has_the_linters_but_no_short_runs(self) -> None:
+        self.expect("default", 0, ["seeds.short", "unit"])
+        self.expect("both --ci", 0, ["lint", "seeds", "setup", "unit"])
+        self.assertRegex(self.output, r"(?s)slowest tests.*\n100% tests passed, 0 tests failed out of 4\n$")
+        self.expect("both --label missing", 1, [])
+
+    def test_skips_are_named_and_fail_only_a_privileged_ci(self) -> None:
+        self.write("build/unit", GTEST_SKIP)
+        self.write("build/seeds.short", "echo skipped: no cgroups; exit 77")
+        self.expect("default --ci", 1, ["seeds.short", "unit"])
+        self.assertIn("2 tests failed out of 2", self.output)
+        self.pods = "processes"
+        self.expect("default --ci", 0, ["seeds.short", "unit"])
+        for text in ("unit.Suite.Case: needs root", "seeds.short: no cgroups", "0 tests failed out of 1"):
+            self.assertIn(text, self.output)
+
+    def test_a_failure_shows_its_warnings_and_its_seed(self) -> None:
+        self.write("build/unit", """seq 200; echo '{"level":"warn"}'; seq 200; echo '{"level":"info"}'; kill -9 $$""")
+        self.write("build/seeds.short", "echo '1/1 Test #1: nested ...   Passed    0.1 sec'; echo 0 tests ran")
+        self.expect("default", 1, ["seeds.short", "unit"])
+        self.assertRegex(self.output, r'(?s)"warn".*replay: QUORATE_SEED_BASE=42 .*2 tests failed out of 2\n$')
+        self.assertNotIn('"info"', self.output)
+
+    def test_a_broken_build_or_ctest_fails_the_run(self) -> None:
+        self.write("build/prepare", "exit 1")
+        self.expect("slow release", 1, [])
+        self.write("build/prepare", "")
+        self.write("build/setup", "kill -9 $PPID")
+        self.expect("extended", 1, ["lint", "seeds", "setup"])
+
+    def test_the_gate_repeats_only_what_failed_or_skipped(self) -> None:
+        self.write("build/e2e.code", "exit 1")
+        self.write("build/server.a.one", GTEST_SKIP)
+        self.expect("slow release", 1, GATE)
+        self.expect("slow release --list", 0, [])
+        self.assertRegex(self.output, r"(?s)e2e.docs +5 +yes +passed.*1 of 3 parts.* 7 of 8 minutes")
+        self.write("build/e2e.code", "")
+        self.write("build/server.a.one", "")
+        self.expect("slow release", 0, ["e2e.code", "server.a.one", "setup"])
+        self.assertIn("0 tests failed out of 3", self.output)
+
+    def test_a_change_invalidates_the_parts_that_depend_on_it(self) -> None:
+        self.expect("slow release", 0, GATE)
+        self.write("gate.log", "not a source")
+        self.write("server/a.cc", "old\n")
+        self.expect("slow release", 0, [])
+        self.write("docs/page.md", "new")
+        self.expect("slow release", 0, ["e2e.docs", "setup"])
+        self.write("operator/b.cc", "new")
+        self.expect("slow release", 0, ["e2e.code", "e2e.docs", "setup"])
+        self.write("server/a.cc", "new\n")
+        self.expect("slow release", 0, GATE)
+
+    def test_a_named_part_runs_again_and_a_failure_revokes_its_pass(self) -> None:
+        self.expect("slow release", 0, GATE)
+        self.write("build/server.a.one", "exit 1")
+        self.expect("slow server.a", 1, ["server.a.one"])
+        self.expect("slow release", 1, ["server.a.one"])
+        self.expect("slow serv", 1, [])
+
+    def test_an_edit_during_the_build_is_not_credited_even_if_undone(self) -> None:
+        self.write("build/prepare", "echo new >server/a.cc; echo old >server/a.cc")
+        self.expect("slow release", 1, GATE)
+        self.assertIn("3 tests failed out of 3", self.output)
+
+    def test_a_missing_test_or_a_run_without_containers_is_no_pass(self) -> None:
+        self.write("tests/tiers/slow.txt", PARTS + "missing 1 gate code 2 has no test")
+        self.pods = "processes"
+        self.expect("slow release", 1, GATE)
+        self.assertIn("3 tests failed out of 4", self.output)
+
+    def test_an_interruption_stops_the_tests_and_keeps_the_passes(self) -> None:
+        self.write("build/e2e.docs", "flock build/lock sh -c 'touch build/locked; sleep 900'")
+        runner = self.start("slow release")
+        assert runner.stdout
+        self.assertTrue(any("passed: e2e.code" in line for line in runner.stdout))
+        while not (self.root / "build/locked").exists():
+            time.sleep(0.05)
+        runner.terminate()
+        runner.communicate()
+        self.assertEqual(runner.returncode, 130)
+        with (self.root / "build/lock").open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)  # returns when the test's processes have exited
+        self.write("build/e2e.docs", "")
+        self.expect("slow release", 0, ["e2e.docs", "setup"])
+
+
+if __name__ == "__main__":
+    unittest.main()
