@@ -32,18 +32,21 @@ rolled_out() {
 tell() { printf '[%6ss] %s\n' "$(elapsed)" "$*"; }
 fail() { printf '[%6ss] FAILED: %s\n' "$(elapsed)" "$*" >&2; exit 1; }
 
-# wait_for WHAT SECONDS COMMAND... SECONDS is the limit for a machine that runs only this test. One that runs
-# five, and compiles too, may take three times as long. Each try costs CPU time that other tests need,
-# so long waits ask less often.
+# wait_for WHAT SECONDS COMMAND... SECONDS is the limit for a machine that runs only this test; it is doubled because five
+# run at a time. Each try costs CPU time that other tests need, so long waits ask less often. $LOGS/waits.txt records how
+# much of each limit was used.
 wait_for() {
-  local what=$1 seconds=$(($2 * 3)) begin
+  local what=$1 seconds=$(($2 * 2)) begin waited
   shift 2
   begin=$(now_ms)
   until "$@" >/dev/null 2>&1; do
-    (($(now_ms) - begin < seconds * 1000)) || fail "not within $seconds s: $what"
-    if (($(now_ms) - begin < 3000)); then sleep 0.2; elif (($(now_ms) - begin < 20000)); then sleep 0.5; else sleep 1; fi
+    waited=$(($(now_ms) - begin))
+    ((waited < seconds * 1000)) || fail "not within $seconds s: $what"
+    if ((waited < 1000)); then sleep 0.2; elif ((waited < 5000)); then sleep 0.5; else sleep 1; fi
   done
-  tell "$what (waited $((($(now_ms) - begin) / 1000)) s)"
+  waited=$((($(now_ms) - begin) / 1000))
+  [ ! -d "${LOGS:-}" ] || echo "$waited of $seconds s: $what" >>"$LOGS/waits.txt"
+  tell "$what (waited $waited s)"
 }
 
 expect_equal() { [ "$2" = "$3" ] || fail "$1: expected '$2', got '$3'"; }
@@ -94,8 +97,8 @@ load_program() {
 
 secret_value() { look "secrets/$1" ".data[\"$2\"] // \"\" | @base64d"; }  # secret_value NAME KEY
 
-# The pods of all tests share a fraction of the machine, so a login's bcrypt can exceed etcdctl's default timeouts.
-ETCDCTL_TIMEOUTS=(--command-timeout=60s --dial-timeout=20s)
+# On a busy machine, a login's bcrypt can exceed etcdctl's default timeouts.
+ETCDCTL_TIMEOUTS=(--command-timeout=30s --dial-timeout=20s)
 quorate() {  # the kubectl plugin
   [ "$1" != etcdctl ] || set -- "$@" "${ETCDCTL_TIMEOUTS[@]}"
   PATH=$QUORATE_BIN:$PATH "$PARTS/kubectl" quorate -n "$NS" "$@"
@@ -112,6 +115,7 @@ apply_cluster() {
 }
 scale() { kn scale etcdcluster "$1" --replicas="$2" >/dev/null; tell "scale $1 to $2"; }
 status_of() { object "etcdclusters/$1" | jq -r "$2"; }
+says() { status_of "$1" '.status.message // empty' | grep -E -- "$2"; }  # says CLUSTER PATTERN
 condition() { status_of "$1" "[.status.conditions[]? | select(.type == \"$2\") | .status][0] // \"absent\""; }
 
 # Ready, as kubectl wait and kstatus see it, with exactly this many voters and no learner.
@@ -123,6 +127,7 @@ is_ready() {
 wait_ready() { wait_for "$1 is Ready with $2 members" "${3:-300}" is_ready "$1" "$2"; }
 
 member_pods() { look "pods?labelSelector=$(members_of "$1")" '.items[].metadata.name' | sort; }
+member_uids() { look "pods?labelSelector=$(members_of "$1")" '.items[].metadata.uid' | sort; }
 member_status() { status_of "$1" ".status.members[] | select(.name == \"$2\") | $3"; }
 leader_pod() { status_of "$1" .status.leader; }
 
@@ -238,6 +243,9 @@ operator_ready() { NS=quorate-system rolled_out deployments/quorate-operator; }
 
 # --- when it fails ---
 
+# set_replay COMMAND: prints the command that repeats a seeded test, now and at the end of a failure's output.
+set_replay() { REPLAY=$1; tell "replay: $REPLAY"; }
+
 collect_logs() {
   local pod dir=$LOGS
   {
@@ -255,6 +263,7 @@ collect_logs() {
   K -n quorate-system get pods >&2 2>/dev/null
   show_log "$dir/operator.log" 6
   printf 'everything that was collected: %s\n' "$dir" >&2
+  [ -z "${REPLAY:-}" ] || printf 'replay: %s\n' "$REPLAY" >&2
 }
 
 # issue SECRET COMMON_NAME SUBJECT_ALTERNATIVE_NAMES: a Secret and $LOGS/SECRET.{crt,key}, from the CA $LOGS/ca.crt.

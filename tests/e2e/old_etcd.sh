@@ -53,5 +53,4 @@ spec:
 YAML
   wait_for "three members of etcd serve" 60 rolled_out statefulsets/old
 }
-old() { "$PARTS/etcdctl" --endpoints="$OLD_SCHEME://$(kn get pod old-0 -o jsonpath='{.status.podIP}'):2379" --dial-timeout=20s --command-timeout=60s "$@"; }
-says() { status_of c .status.message | grep -E "$1"; }
+old() { "$PARTS/etcdctl" --endpoints="$OLD_SCHEME://$(look pods/old-0 .status.podIP):2379" "${ETCDCTL_TIMEOUTS[@]}" "$@"; }

@@ -7,18 +7,18 @@ apply_cluster c 3
 wait_ready c 3
 for i in 1 2 3 4 5 6 7 8 9 10; do ectl c put "data/$i" "value $i" >/dev/null; done
 
-tell "--- a schedule, every minute, that keeps one"
+tell "--- a schedule that keeps one backup"
 kn apply --server-side -f - >/dev/null <<YAML
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
-metadata: {name: every-minute}
+metadata: {name: frequent}
 spec:
   clusterRef: {name: c}
   storeRef: {name: store}
-  schedule: "* * * * *"
+  schedule: "@every 30s"
   retention: {keepLast: 1}
 YAML
-completed() { object 'etcdbackups?labelSelector=quorate.dev%2Fschedule%3Devery-minute' | jq -r '.items[] | select(.status.phase == "Completed") | .metadata.name'; }
+completed() { object 'etcdbackups?labelSelector=quorate.dev%2Fschedule%3Dfrequent' | jq -r '.items[] | select(.status.phase == "Completed") | .metadata.name'; }
 one_completed() { [ -n "$(completed)" ]; }
 wait_for "the first run is complete" 110 one_completed
 expect_match "its objects" '/snapshot.db.zst$' "$(s3_keys)"
@@ -39,8 +39,9 @@ kn scale deployment minio --replicas=1 >/dev/null
 wait_for "MinIO is back" 60 rolled_out deployments/minio
 stored_manifests() { s3_keys | grep '/manifest.json$'; }
 last=$(stored_manifests)
-wait_for "the schedule recovers by itself" 130 differs "$last" stored_manifests
-kn patch etcdbackupschedule every-minute --type=merge -p '{"spec":{"suspend":true}}' >/dev/null
+has_new_manifest() { stored_manifests | grep -vxF -- "$last"; }
+wait_for "the schedule recovers by itself" 130 has_new_manifest
+kn patch etcdbackupschedule frequent --type=merge -p '{"spec":{"suspend":true}}' >/dev/null
 
 tell "--- wrong credentials"
 kn create secret generic wrong --from-literal=AWS_ACCESS_KEY_ID=$S3_USER --from-literal=AWS_SECRET_ACCESS_KEY=not-the-secret >/dev/null
@@ -51,6 +52,8 @@ expect_match "the reason" 'signature|credential|denied|403' "$(backup_says wrong
 tell "it says: $(backup_says wrong-credentials)"
 
 tell "--- a new cluster from a backup"
+backups_have_ended() { object etcdbackups | jq -e 'all(.items[]; .status.phase == "Completed" or .status.phase == "Failed")'; }
+wait_for "no scheduled backup is running" 100 backups_have_ended
 before=$(s3_keys)
 apply_backup final c store
 wait_for "the backup is complete" 100 backup_is final Completed
@@ -58,7 +61,7 @@ revision=$(kn get etcdbackup final -o jsonpath='{.status.revision}')
 manifest=$(comm -13 <(echo "$before") <(s3_keys) | grep '/manifest.json$')
 ectl c put data/1 "changed after the backup" >/dev/null
 # The EtcdBackup comes back as Velero restores it. It must not run again, or the new cluster would have that change.
-outcome_recorded() { kn get etcdbackup final -o json | jq -e '.metadata.annotations["quorate.dev/outcome"]'; }
+outcome_recorded() { object etcdbackups/final | jq -e '.metadata.annotations["quorate.dev/outcome"]'; }
 wait_for "its outcome is in an annotation" 20 outcome_recorded
 saved=$(kn get etcdbackup final -o json | jq '{apiVersion, kind, spec, metadata: (.metadata | {name, annotations})}')
 kn delete etcdbackup final >/dev/null

@@ -22,7 +22,7 @@ done
 tell "uninstall and install again under a cluster"
 unprotect() { kn patch etcdcluster c --type=merge -p '{"spec": {"deletionProtection": false}}' >/dev/null; }
 tidy_up() { unprotect 2>/dev/null || true; }
-apply_cluster c 1 '{"deletionProtection": true}'
+apply_cluster c 1 '{"deletionProtection": true, "tls": {"mode": "None"}}'  # the other cases scale with TLS
 wait_ready c 1
 expect_match "a protected cluster is not deleted" 'is protected; set spec.deletionProtection to false' "$(kn delete etcdcluster c --wait=false 2>&1)"
 expect_equal "it is not even marked" null "$(object etcdclusters/c | jq .metadata.deletionTimestamp)"
@@ -36,6 +36,9 @@ expect_equal "the kinds are kept" 10 "$(K get crd -o name | grep -c '\.quorate\.
 # shellcheck source=../disasters.sh
 . "$HERE/disasters.sh"
 follow troubleshoot/operator-down
+start_writer c
 scale c 3
 wait_ready c 3
+stop_writer
+wait_for "all members hold the same data" 20 members_agree c
 expect_match "the first member's pod is the same" "$uid" "$(kn get pods -o jsonpath='{.items[*].metadata.uid}')"

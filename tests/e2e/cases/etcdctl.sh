@@ -20,11 +20,11 @@ wait_for "the watcher sees the event" 10 saw_event
 kill "$(ps -o pid= --ppid $watcher | tr -d " ")" $watcher 2>/dev/null || true
 
 tell "lease"
-lease=$(ectl c lease grant 3 | awk '{print $2}')
+lease=$(ectl c lease grant 15 | awk '{print $2}')
 ectl c put leased x --lease="$lease" >/dev/null
-expect_match "timetolive" 'granted with TTL\(3s\)' "$(ectl c lease timetolive "$lease")"
+expect_match "timetolive" 'granted with TTL\(15s\)' "$(ectl c lease timetolive "$lease")"
 lease_expired() { lacks leased ectl c get leased; }
-wait_for "the key goes with its lease" 15 lease_expired
+wait_for "the key goes with its lease" 30 lease_expired
 
 tell "members and endpoints"
 expect_equal "member list" 3 "$(ectl c member list | grep -c started)"

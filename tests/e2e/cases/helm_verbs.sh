@@ -1,10 +1,10 @@
 # Random installs, upgrades, rollbacks and uninstalls with Helm 3 and 4, while a client writes with the password and the
-# certificates that it has read once. QUORATE_SEED replays a run, and QUORATE_STEPS sets its length.
+# certificates that it has read once. QUORATE_SEED_BASE replays a run, and QUORATE_STEPS sets its length.
 # shellcheck shell=bash source=../s3.sh
 . "$HERE/s3.sh"
 "$ROOT/deploy/local/parts.sh" helm3 >/dev/null
-SEED=${QUORATE_SEED:-53} STEPS=${QUORATE_STEPS:-6}
-tell "QUORATE_SEED=$SEED QUORATE_STEPS=$STEPS tests/e2e/run.sh helm_verbs"
+SEED=${QUORATE_SEED_BASE:-1} STEPS=${QUORATE_STEPS:-6}
+set_replay "QUORATE_SEED_BASE=$SEED QUORATE_STEPS=$STEPS tests/e2e/run.sh helm_verbs"
 RANDOM=$SEED
 CHART=$ROOT/helm/quorate-cluster HELM=helm3
 declare -A VALUES=([size]=1 [guest]=1 [protected]=0 [team]=0 [txn]=0)

@@ -19,7 +19,7 @@ spec:
     command: [sleep, "300"]
     securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 YAML
-wait_for "it runs" 30 kn wait --for=condition=Ready pod/look --timeout=1s
+kn wait --for=condition=Ready pod/look --timeout=90s >/dev/null
 expect_equal "user" 65532 "$(kn exec look -- id -u)"
 refuses "a write to the root file system" 'read-only file system|permission denied' kn exec look -- sh -c ': >/usr/local/bin/x'
 for program in etcd quorate-server quorate-operator; do

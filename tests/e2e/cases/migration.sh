@@ -8,8 +8,7 @@ id=$(old member list -w json --hex | jq -r .header.cluster_id)
 tell "--- the new members join"
 apply_cluster c 3 "{\"tls\": {\"mode\": \"None\"}, \"bootstrap\": {\"migrateFrom\": {\"endpoints\": [
   \"http://old-0.old.$NS.svc:2379\", \"http://old-1.old.$NS.svc:2379\", \"http://old-2.old.$NS.svc:2379\"]}}}"
-beside() { status_of c .status.message | grep '3 of 3 members are serving alongside 3' >/dev/null; }
-wait_for "the new members serve alongside the old ones" 180 beside
+wait_for "the new members serve alongside the old ones" 180 says c '3 of 3 members are serving alongside 3'
 tell "status: $(status_of c .status.message)"
 expect_equal "members" 6 "$(old member list | wc -l)"
 

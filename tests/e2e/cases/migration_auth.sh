@@ -18,15 +18,15 @@ tell "--- the operator says what it needs"
 apply_cluster c 3 "{\"tls\": {\"mode\": \"None\"}, \"bootstrap\": {\"migrateFrom\": {\"endpoints\": [\"http://old-0.old.$NS.svc:2379\"]}}}"
 start_minio
 apply_store store
-wait_for "it asks for the password" 30 says 'Secret c-root .*spec.auth.useRootPassword'
+wait_for "it asks for the password" 30 says c 'Secret c-root .*spec.auth.useRootPassword'
 kn create secret generic c-root --from-literal=password=wrong >/dev/null
 kn patch etcdcluster c --type merge -p '{"spec": {"auth": {"useRootPassword": true}}}' >/dev/null
-wait_for "it reports the wrong password" 30 says 'authentication failed'
+wait_for "it reports the wrong password" 30 says c 'authentication failed'
 expect_equal "members" 3 "$(old --user root:old-password member list | wc -l)"
 
 tell "--- the new members join, and the old ones leave"
 kn patch secret c-root -p '{"stringData": {"password": "old-password"}}' >/dev/null
-wait_for "the new members serve alongside the old ones" 180 says '3 of 3 members are serving alongside 3'
+wait_for "the new members serve alongside the old ones" 180 says c '3 of 3 members are serving alongside 3'
 expect_equal "the application's key" before "$(ectl c --user app:app-password get /app/key --print-value-only)"
 kn patch etcdcluster c --type merge -p '{"spec": {"repair": {"foreignMembers": "Remove"}}}' >/dev/null
 wait_ready c 3 120

@@ -22,7 +22,7 @@ kn create secret generic c-root --from-literal=password=old-password >/dev/null
 apply_cluster c 3 '{"auth": {"enabled": true, "useRootPassword": true},
   "tls": {"mode": "Secrets", "secrets": {"server": {"name": "server"}, "peer": {"name": "peer"}, "client": {"name": "client"}}},
   "bootstrap": {"migrateFrom": {"endpoints": ["https://old-0.old.'"$NS"'.svc:2379"], "secretRef": {"name": "client"}}}}'
-wait_for "the new members serve alongside the old ones" 180 says '3 of 3 members are serving alongside 3'
+wait_for "the new members serve alongside the old ones" 180 says c '3 of 3 members are serving alongside 3'
 kn patch etcdcluster c --type merge -p '{"spec": {"repair": {"foreignMembers": "Remove"}}}' >/dev/null
 wait_ready c 3 120
 

@@ -20,13 +20,13 @@ for example in "$ROOT"/deploy/examples/*.yaml; do
 done
 
 tell "what only the operator can know is said in a condition"
-says() {  # says KIND NAME PATTERN: message or conditions of the object match
+reports() {  # reports KIND NAME PATTERN: message or conditions of the object match
   object "$1s/$2" | jq -r '.status.message // "", (.status.conditions[]? | "\(.type) \(.reason) \(.message)")' | grep -iE -- "$3"
 }
 manifest EtcdBackupSchedule bad-cron '{"clusterRef": {"name": "c"}, "storeRef": {"name": "nowhere"}, "schedule": "61 * * * *"}' | kn apply --server-side -f - >/dev/null
-wait_for "the bad cron line is reported" 30 says etcdbackupschedule bad-cron 'schedule|minute|61'
+wait_for "the bad cron line is reported" 30 reports etcdbackupschedule bad-cron 'schedule|minute|61'
 manifest EtcdBackup no-store '{"clusterRef": {"name": "c"}, "storeRef": {"name": "nowhere"}}' | kn apply --server-side -f - >/dev/null
-wait_for "the missing store or cluster is reported" 30 says etcdbackup no-store 'nowhere|"?c"?.*(not found|does not exist)'
+wait_for "the missing store or cluster is reported" 30 reports etcdbackup no-store 'nowhere|"?c"?.*(not found|does not exist)'
 manifest EtcdCluster from-nowhere "{\"replicas\": 1, \"version\": \"$VERSION\", \"tls\": {\"mode\": \"None\"}, \"bootstrap\": {\"restore\": {\"storeRef\": {\"name\": \"nowhere\"}, \"path\": \"a/b\"}}}" | kn apply --server-side -f - >/dev/null
-wait_for "a restore from a store that does not exist is reported" 30 says etcdcluster from-nowhere nowhere
-says etcdcluster from-nowhere nowhere
+wait_for "a restore from a store that does not exist is reported" 30 reports etcdcluster from-nowhere nowhere
+reports etcdcluster from-nowhere nowhere

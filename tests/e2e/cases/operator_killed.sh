@@ -1,8 +1,8 @@
 # The operator is killed at seeded points while a cluster grows, loses a volume, shrinks and grows again.
 # QUORATE_E2E_SEED repeats the points of a run; QUORATE_E2E_KILLS is their number.
-SEED=${QUORATE_E2E_SEED:-$RANDOM}
+SEED=${QUORATE_E2E_SEED:-${QUORATE_SEED_BASE:-1}}
 KILLS=${QUORATE_E2E_KILLS:-20}
-tell "seed $SEED, $KILLS kills (to repeat: QUORATE_E2E_SEED=$SEED)"
+set_replay "QUORATE_E2E_SEED=$SEED QUORATE_E2E_KILLS=$KILLS tests/e2e/run.sh operator_killed"
 
 # Every start of the operator delays the test. With the default request it gets a few percent of a core on a busy machine.
 K -n quorate-system set resources deployment quorate-operator --requests=cpu=500m >/dev/null

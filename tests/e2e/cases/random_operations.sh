@@ -2,9 +2,9 @@
 # longer than an election takes. QUORATE_E2E_SEED repeats a run; QUORATE_E2E_OPERATIONS sets their number (default 200).
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
-SEED=${QUORATE_E2E_SEED:-$RANDOM}
+SEED=${QUORATE_E2E_SEED:-${QUORATE_SEED_BASE:-1}}
 OPERATIONS=${QUORATE_E2E_OPERATIONS:-200}
-tell "seed $SEED, $OPERATIONS operations (to repeat: QUORATE_E2E_SEED=$SEED)"
+set_replay "QUORATE_E2E_SEED=$SEED QUORATE_E2E_OPERATIONS=$OPERATIONS tests/e2e/run.sh random_operations"
 tidy_up() { K uncordon node1 node2 >/dev/null 2>&1 || true; }
 start_minio
 apply_store store

@@ -23,7 +23,6 @@ for i in 1 2 3 4 5; do ectl orders put "kept/$i" "$i" >/dev/null; done
 id=$(cluster_id orders)
 keys() { ectl orders get kept/ --prefix --keys-only | grep -c kept/ || true; }
 pause() { kn patch etcdcluster orders --type=merge -p "{\"spec\": {\"paused\": $1}}" >/dev/null; }
-says() { status_of orders .status.message | grep -E -- "$1"; }
 # archiver FILTER: asks the archive pod, because the status lags.
 archiver() { curl -sS --max-time 3 "http://$(look pods/orders-archive .status.podIP):2381/status" | jq -er "$1"; }
 archive_reaches() { [[ $(archiver '.completeUntil // empty') > $1 ]]; }
@@ -39,7 +38,7 @@ members=$(live_members orders)
 object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' >"$LOGS/orders.yaml"
 kn delete etcdcluster orders --timeout=120s >/dev/null
 kn apply -f "$LOGS/orders.yaml" >/dev/null
-wait_for "the status asks whether to adopt the old PVCs" 180 says 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
+wait_for "the status asks whether to adopt the old PVCs" 180 says orders 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
 expect_nothing "member pods" member_pods orders
 follow troubleshoot/deleted-cluster -e "s|orders.yaml|$LOGS/orders.yaml|"
 expect_equal "the members" "$members" "$(live_members orders)"
@@ -52,7 +51,7 @@ damaged=$(member_id orders "$victim")
 damage "$victim"
 wait_for "the damaged member is replaced" 180 member_removed orders "$damaged"
 follow troubleshoot/member-failure
-verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }
+verified() { object etcdbackups/orders-monday | jq -e 'any(.status.conditions[]?; .type == "Verified" and .status == "True")'; }
 wait_for "the backup is verified" 180 verified
 follow troubleshoot/data-corruption
 expect_equal "keys" 5 "$(keys)"
@@ -86,7 +85,7 @@ expect_equal "the key after the backup" "than the backup" "$(ectl orders get lat
 expect_equal "volumes of the lost state, which are kept" 3 \
   "$(kn get pvc -o json | jq '[.items[] | select(.metadata.annotations["quorate.dev/kept-for"])] | length')"
 has_base_backup() {
-  kn get etcdbackups -l quorate.dev/base-backup=orders -o json |
+  object 'etcdbackups?labelSelector=quorate.dev%2Fbase-backup%3Dorders' |
     jq -e --arg id "$(cluster_id orders)" '.items[].status | select(.phase == "Completed" and .clusterID == $id)'
 }
 wait_for "the new timeline has a base backup" 120 has_base_backup
@@ -99,7 +98,7 @@ kn delete "etcdrestore/$restore" "etcdbackup/$restore-before" >/dev/null
 # A record that is merely removed comes back from the status.
 kn annotate --overwrite etcdcluster orders 'quorate.dev/started-restores=[{"key":"other","uid":"other","time":"2026-01-01T00:00:00Z"}]' >/dev/null
 kn create -f "$LOGS/restore.json" >/dev/null
-restore_is_held() { kn get etcdrestore "$restore" -o jsonpath='{.status.message}' | grep 'was already approved and started'; }
+restore_is_held() { look "etcdrestores/$restore" .status.message | grep 'was already approved and started'; }
 wait_for "the restore waits for a new approval" 120 restore_is_held
 kn delete etcdrestore "$restore" >/dev/null
 jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" >"$LOGS/lower-case.json"
@@ -179,6 +178,6 @@ kn delete etcdcluster orders --timeout=120s >/dev/null
 apply_cluster orders 1 '{"bootstrap": {"adopt": false}}'
 wait_ready orders 1
 damage "$(member_pods orders)"
-wait_for "the status points to the volumes" 180 says 'a backup, but none can be restored.*get pvc'
+wait_for "the status points to the volumes" 180 says orders 'a backup, but none can be restored.*get pvc'
 follow troubleshoot/recover-from-volumes -e "s/orders-x7k2p/$kept/"
 expect_equal "keys" 5 "$(keys)"

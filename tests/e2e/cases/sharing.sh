@@ -84,8 +84,10 @@ expect_nothing "alarms" quorate etcdctl shared --root alarm list
 tell "--- the operator replaces the member"
 kn patch etcdcluster shared --type=merge -p '{"spec": {"repair": {"gracePeriod": "30s"}}}' >/dev/null
 # Its pod cannot end while the syncs hang.
-wait_for "three members are ready again" 120 eval 'kn get etcdcluster shared | grep " 3/3 "'
+three_are_ready() { [ "$(status_of shared .status.ready)" = 3/3 ]; }
+wait_for "three members are ready again" 120 three_are_ready
 stop stall
+wait_for "the pod of $stalled is gone" 120 not_found object "pods/$stalled"
 wait_ready shared 3
 expect_match "the reason for the replacement" 'it stayed unfit' "$(look events '.items[].message')"
 
