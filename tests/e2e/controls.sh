@@ -12,20 +12,22 @@ NS=db PROXY_SOCKET=$LOGS/api.sock WRITER_PID=""
 . "$ROOT/deploy/lib/output.sh"
 # shellcheck source=lib.sh
 . "$HERE/lib.sh"
-# shellcheck source=disasters.sh
-. "$HERE/disasters.sh"
 # shellcheck source=upgrade_steps.sh
 . "$HERE/upgrade_steps.sh"
+# shellcheck source=releases.sh
+. "$HERE/releases.sh"
+# shellcheck source=recipes.sh
+. "$HERE/recipes.sh"
 trap '{ jobs -p | xargs -r kill -KILL || true; wait; } 2>/dev/null; rm -rf "$LOGS"' EXIT
 [[ -x $PARTS/etcdctl && -x $PARTS/gojq ]] || "$ROOT/deploy/local/parts.sh" etcd gojq >/dev/null
 
 passes() { ("$@") >"$LOGS/out" 2>&1 || fail "line ${BASH_LINENO[0]}: $* failed: $(cat "$LOGS/out")"; }
 fails() { if ("$@") >"$LOGS/out" 2>&1; then fail "line ${BASH_LINENO[0]}: $* passed"; fi; }
 
-# hurried COMMAND...: for a command that must time out. The clock of wait_for runs 20 times as fast.
+# hurried COMMAND...: for a command that must time out. The clock of wait_for runs SPEEDUP (default 20) times as fast.
 hurried() (
   ETCDCTL_TIMEOUTS=(--command-timeout=1s --dial-timeout=1s)
-  now_ms() { printf '%s' $((${EPOCHREALTIME/[.,]/} / 50)); }
+  now_ms() { printf '%s' $((${EPOCHREALTIME/[.,]/} / (1000 / ${SPEEDUP:-20}))); }
   "$@"
 )
 without_api() { PROXY_SOCKET=$LOGS/missing.sock "$@"; }
@@ -116,6 +118,12 @@ control leases/quorate-operator '{spec: {holderIdentity: "new"}}' 'operator_lead
 control etcdclusters/c '{status: {choices: [1]}}' 'offers c length>0' .status=null
 control etcdbackups/b '{status: {phase: "Completed"}}' 'backup_is b Completed' '.status.phase="Failed"'
 control etcdtasks/t '{status: {phase: "Succeeded"}}' 'phase_is etcdtasks/t Succeeded' '.status.phase="Failed"'
+control etcdclusters/c '{status: {message: "lost quorum"}}' 'says c lost|null' '.status.message="ready"' .status=null
+updated='{status: {currentVersion: "2", members: [{version: "2"}, {version: "2"}]}}'
+SPEEDUP=1000 control etcdclusters/c "$updated" 'update_members 2 c' \
+  .status.{currentVersion,'members[1].version'}='"1"' .status.members={null,'[]'}
+control services/c-client '{spec: {clusterIP: "127.0.0.1"}}' 'reachable c-client.db.svc:2379'
+fails reachable c-client.other.svc:2379
 
 serve persistentvolumeclaims/a-data '{}'
 passes not_found object pods/gone
@@ -124,6 +132,8 @@ fails without_api not_found object pods/gone
 passes no_claims_of b c
 fails no_claims_of a b
 fails without_api no_claims_of b
+passes destroy b
+SPEEDUP=1000 fails hurried destroy a
 
 serve_pods 3
 serve persistentvolumeclaims '{items: [{metadata: {name: "a", uid: "1"}}]}'
@@ -157,6 +167,30 @@ follow_command() {
 passes follow_command kubectl true
 fails follow_command kubectl $'false\ntrue'
 fails follow_command help true
+passes given '<ListBucketResult/>' make_bucket
+fails given "" make_bucket
+
+tell "--- commands that must succeed"
+mkdir "$LOGS/parts"
+ln -s "$PARTS/gojq" "$LOGS/parts/gojq"
+printf '%s\n' '#!/bin/sh' '[ "$*" = "quorate approve c --yes --wait=false" ]' >"$LOGS/parts/kubectl"
+chmod +x "$LOGS/parts/kubectl"
+PARTS=$LOGS/parts control etcdclusters/c '{status: {plan: {waitingFor: "approval: kubectl quorate approve c, or an edit"}}}' \
+  'run_suggested_command c' .status.plan.waitingFor={null,'"approval"','"kubectl quorate approve other"'}
+
+# with_exit_code CODE COMMAND...: ctr, helm and cluster.sh exit with this code, and so does kubectl in the test's namespace.
+with_exit_code() (
+  CODE=$1 HELM=ctr CLUSTER=ctr OWN=own VERSION=1 KUBECONFIG=$LOGS/kubeconfig
+  ctr() { return "$CODE"; }
+  kn() { cat >/dev/null; return "$CODE"; }
+  K() { echo containerd://1; }
+  "${@:2}" </dev/null
+)
+for command in 'kill_container c-0' 'damage c-0' 'apply_cluster c 1' 'apply_files a' 'run_helm install' 'load_image a'; do
+  read -r -a words <<<"$command"
+  passes with_exit_code 0 "${words[@]}"
+  fails with_exit_code 1 "${words[@]}"
+done
 
 tell "--- members"
 for i in 0 1 2; do start_server $i "c-0=$(peer_url 0),c-1=$(peer_url 1),c-2=$(peer_url 2)"; done
@@ -190,6 +224,11 @@ fails drops_request "$(client_url 2)/version"
 for i in 0 1; do stop_server $i; done
 
 tell "--- the writer"
+start_writer_without_server() (
+  trap 'kill -KILL "$WRITER_PID"' EXIT
+  SERVICE=2 start_writer c
+)
+refuses "a writer that never writes" 'not within' hurried start_writer_without_server
 SERVICE=3
 start_writer c
 stop_writer
@@ -205,6 +244,7 @@ expect_equal "the loss without a fault" 0 "$LOST_MS"
 start_clock c
 passes ectl c del clock/ --prefix
 report_loss c
+fails ticks 1000000
 ((LOST_MS > 0)) || fail "report_loss has missed the deleted writes"
 
 # With this alarm, writes fail for good while reads succeed.

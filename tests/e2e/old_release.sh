@@ -107,7 +107,10 @@ update_members() { patch_members "{\"version\": \"$1\"}" "$@"; }
 patch_members() {
   local spec=$1 version=$2 name
   shift 2
-  runs() { [ "$(status_of "$1" '.status.currentVersion, .status.members[].version' | sort -u)" = "$version" ]; }
+  runs() {
+    object "etcdclusters/$1" |
+      jq -e --arg version "$version" '.status | .currentVersion == $version and ([.members[].version] | unique) == [$version]'
+  }
   for name in "$@"; do kn patch etcdcluster "$name" --type=merge -p "{\"spec\": $spec}" >/dev/null; done
   for name in "$@"; do wait_for "all members of $name run $version" 300 runs "$name"; done
 }

@@ -22,8 +22,10 @@ mount_secret() {
 
 # reachable ENDPOINT: the same endpoint with the Service's address, because this machine does not use the cluster's DNS.
 reachable() {
+  local address
   [[ $1 =~ ^(https://)?([a-z-]+)\.$NS\.svc:2379$ ]] || fail "$1 is not the endpoint of a Service in this namespace"
-  echo "${BASH_REMATCH[1]}$(look "services/${BASH_REMATCH[2]}" .spec.clusterIP):2379"
+  address=$(look "services/${BASH_REMATCH[2]}" .spec.clusterIP) || fail "the Service of $1 was not found"
+  echo "${BASH_REMATCH[1]}$address:2379"
 }
 
 # start_apiserver ENDPOINT CA CERT KEY PREFIX [FLAG...]: runs a kube-apiserver in the background, with these files below
