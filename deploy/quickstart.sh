@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # quickstart.sh: builds Quorate, starts a local Kubernetes, installs the operator and creates a three-member cluster.
 #
-# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            use a local Kubernetes (needs root on Debian 12 or 13)
+# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            use a local Kubernetes (needs Linux)
 #        deploy/quickstart.sh --cluster current --image REFERENCE  use the current context of your kubeconfig
 #        deploy/quickstart.sh operator [...]                       install the operator, but create no EtcdCluster
 #        deploy/quickstart.sh down [--cluster current]             remove what this script created
 #
 #   --nodes N     number of nodes of the local Kubernetes, 1 to 3 (default 1)
 #   --name NAME   name of the local Kubernetes (default: default)
+#   --pods MODE   containers (needs root with all privileges on Debian 12 or 13) or processes (needs no privileges).
+#                 The default is QUORATE_PODS, or containers if this machine allows them
 #   --skip-build  use the programs in build/release/bin
 #   --image REF   an image that your cluster can pull: docker build -t REF . && docker push REF
 #
@@ -32,6 +34,7 @@ WHERE=local
 NAME=default
 NODES=()
 IMAGE=""
+IMAGE_KEY=""  # changes with the programs that the local Kubernetes runs
 SKIP_BUILD=""
 COMMAND=up
 CREATOR=quorate-quickstart  # marks the release and the EtcdCluster, in the annotation created-by
@@ -49,6 +52,8 @@ parse() {
       --nodes=*) NODES=(--nodes "${1#*=}") ;;
       --name) NAME=${2:?"--name needs a value"}; shift ;;
       --name=*) NAME=${1#*=} ;;
+      --pods) QUORATE_PODS=${2:?"--pods needs a value"}; shift ;;
+      --pods=*) QUORATE_PODS=${1#*=} ;;
       --image) IMAGE=${2:?"--image needs a value"}; shift ;;
       --image=*) IMAGE=${1#*=} ;;
       -h | --help) usage; exit 0 ;;
@@ -63,7 +68,7 @@ step() { phase "$*"; printf '\n[%6ss] == %s\n' "$(elapsed)" "$*" >&2; }
 
 # From here on the time of each step is noted; see tell_phases.
 note_times() {
-  mkdir -p "$BUILD"
+  mkdir -p "$BUILD" && [ -w "$BUILD" ] || die "you cannot write to $BUILD; use your own copy of the sources"
   export PHASES=$BUILD/quickstart.phases
   : >"$PHASES"
 }
@@ -78,18 +83,28 @@ use_current() {
 use_local() {
   KUBECTL=$CACHE/parts/kubectl HELM=$CACHE/parts/helm
   KUBECONFIG=$("$HERE/local/cluster.sh" kubeconfig --name "$NAME") || exit 1
-  export KUBECONFIG
+  export KUBECONFIG KUBECACHEDIR=${KUBECONFIG%/*}/kubectl-cache
 }
 
 list_host_changes() {
   cat >&2 <<TEXT
 The local Kubernetes changes this machine. "$0 down" undoes:
-  - a network namespace with a link and routes, and the state in ${QUORATE_STATE:-/var/lib/quorate-local}
+  - a network namespace with a link and routes, and the state in $(state_root)
   - the kubelet's kernel settings: kernel.panic, kernel.panic_on_oops, vm.overcommit_memory, vm.panic_on_oom and
     kernel.keys.root_max*. Until then, a kernel oops reboots the machine
 It keeps:
   - the Debian packages of deploy/packages.sh, which enable containerd.service
-  - several GB in $BUILD, $CACHE and the caches of Go, npm and ccache
+  - several GB in $BUILD, $CACHE and ccache's directory
+TEXT
+}
+
+describe_processes() {
+  cat >&2 <<TEXT
+Kubernetes' control plane, the operator and the members are real. A stand-in for the kubelet runs each pod as a process
+on a loopback address. This does not cover the image, isolation, resource limits, kube-proxy, CoreDNS or the loss of a
+node; see "Pods as processes" in deploy/README.md.
+"$0 down" stops every process and deletes $(state_root)/$NAME.
+It keeps the packages, and several GB in $BUILD, $CACHE and ccache's directory.
 TEXT
 }
 
@@ -121,32 +136,52 @@ demo_manifest() {
     -p "metadata: {annotations: {created-by: $CREATOR}}"
 }
 
-prepare_local() {
-  check_system
-  need_go_and_node
-  list_host_changes
-  note_times
-  step "packages"
-  prepare_parts kubernetes coredns tools  # the last needs python3, which comes with the packages
-  "$HERE/packages.sh" >&2
-  if [ -z "$SKIP_BUILD" ]; then
-    step "Quorate"
-    build quorate-server quoratectl quorate-operator
-  fi
-  step "image"  # it needs one core, and Kubernetes compiles on the others
-  "$HERE/image.sh" --no-load
+build_programs() {
+  [ -z "$SKIP_BUILD" ] || return 0
+  step "Quorate"
+  build quorate-server quoratectl quorate-operator
+}
+
+start_kubernetes() {
   step "Kubernetes"
   finish_parts
-  local storage=(--storage quorate)  # a new cluster's own state; one that there is keeps what it has
-  [ ! -e "${QUORATE_STATE:-/var/lib/quorate-local}/$NAME/storage-kind" ] || storage=()
+  local storage=(--storage quorate)  # an existing cluster keeps its storage
+  [ ! -e "$(state_root)/$NAME/storage-kind" ] || storage=()
   "$HERE/local/cluster.sh" up --name "$NAME" "${NODES[@]}" "${storage[@]}"
   use_local
+}
+
+prepare_containers() {
+  check_system /etc/os-release
+  list_host_changes
+  step "packages"
+  "$HERE/packages.sh" build cluster >&2
+  prepare_parts kubernetes coredns tools
+  [ -n "$SKIP_BUILD" ] || prepare_base_image
+  build_programs
+  step "image"
+  "$HERE/image.sh" --no-load
+  start_kubernetes
   "$HERE/image.sh" --load "$NAME"
+  IMAGE_KEY=$(cat "$CACHE/images/quorate-$VERSION.tar.key")
+}
+
+prepare_processes() {
+  local operator=${QUORATE_BIN:-$BUILD/bin}/quorate-operator
+  [ -z "$IMAGE" ] || die "pods that run as processes use no image; --image needs --cluster current or --pods containers"
+  describe_processes
+  step "packages"
+  "$HERE/packages.sh" build processes >&2
+  prepare_parts kubernetes tools
+  build_programs
+  [ -x "$operator" ] || die "$operator does not exist; run this without --skip-build"
+  start_kubernetes
+  IMAGE_KEY=$(sha256sum <"$operator")
 }
 
 # The chart says where images come from; the annotation makes a new image replace a running operator under the same tag.
 install_operator() {
-  local set=(--set-string "podAnnotations.created-by=$CREATOR") key
+  local set=(--set-string "podAnnotations.created-by=$CREATOR")
   [ "$WHERE" = local ] || set+=(--reuse-values)
   step "operator"
   if [ -n "$IMAGE" ]; then
@@ -154,9 +189,7 @@ install_operator() {
     [[ $name == *:* && $IMAGE != *@* ]] || die "--image $IMAGE: expected a repository and a tag, such as registry.example.com/quorate:$VERSION"
     set+=(--set-string "image.repository=${IMAGE%:*}" --set-string "image.tag=${IMAGE##*:}")
   fi
-  if key=$(cat "$CACHE/images/quorate-$VERSION.tar.key" 2>/dev/null) && [ "$WHERE" = local ]; then
-    set+=(--set-string "podAnnotations.quorate\.dev/image-key=${key:0:16}")
-  fi
+  [ -z "$IMAGE_KEY" ] || set+=(--set-string "podAnnotations.quorate\.dev/image-key=${IMAGE_KEY:0:16}")
   "$KUBECTL" get namespace "$NAMESPACE" >/dev/null 2>&1 || "$KUBECTL" create namespace "$NAMESPACE" >/dev/null
   "$KUBECTL" label namespace "$NAMESPACE" pod-security.kubernetes.io/enforce=restricted --overwrite >/dev/null
   "$HELM" upgrade --install quorate-operator "$ROOT/helm/quorate-operator" --namespace "$NAMESPACE" "${set[@]}" \
@@ -213,6 +246,8 @@ $("$KUBECTL" get etcdclusters,etcdmembers)
 
 The cluster is running. Things to try:
 $([ "$WHERE" = current ] || printf '\n  export KUBECONFIG=%s PATH=%s:$PATH\n' "$KUBECONFIG" "$CACHE/parts")
+  kubectl exec $pod -- etcdctl get --prefix ''
+      lists the keys
   kubectl delete pod $pod
       the member restarts with its existing volume
   kubectl delete pvc/$pod-data pod/$pod --wait=false
@@ -221,7 +256,6 @@ $([ "$WHERE" = current ] || printf '\n  export KUBECONFIG=%s PATH=%s:$PATH\n' "$
       the cluster scales up, one learner at a time
   kubectl get etcdcluster demo -w
       watch the progress; kubectl describe etcdcluster demo shows conditions and events
-  kubectl exec $pod -- etcdctl get --prefix ''
   kubectl explain etcdcluster.spec
       describes every field; deploy/examples has more manifests
 
@@ -232,7 +266,9 @@ TEXT
 
 prepare() {
   if [ "$WHERE" = local ]; then
-    prepare_local
+    choose_pods_for "$NAME"
+    note_times
+    "prepare_$QUORATE_PODS"
   else
     use_current
     [ -n "$IMAGE" ] || die "your cluster must be able to pull the image: docker build -t REF $ROOT && docker push REF, then: $0 --cluster current --image REF"

@@ -1,37 +1,43 @@
 #!/usr/bin/env bash
-# cluster.sh: runs a real Kubernetes on this machine, in its own network namespace. It starts in seconds.
+# cluster.sh: runs a real Kubernetes on this machine. It starts in seconds.
 #
 # Usage: deploy/local/cluster.sh COMMAND [--name NAME] [options]
 #
-#   up [--nodes N] [--storage etcd|quorate]
+#   up [--nodes N] [--storage etcd|quorate] [--pods containers|processes]
 #                        starts the cluster with 1 to 3 nodes (default 1); does nothing if it is running. --storage
-#                        selects the API server's database: etcd (default) or quorate-server
+#                        selects the API server's database: etcd (default with containers) or quorate-server.
+#                        --pods (or QUORATE_PODS) selects real nodes in a network namespace, which need root, or pods
+#                        as local processes. The default is containers if this machine allows them
 #   down [--all]         stops the cluster, deletes its state and restores the host's network and kernel settings
 #   status               lists its processes
 #   nodes                runs kubectl get nodes
 #   kubeconfig           prints the path of its kubeconfig
 #   kubectl ARGS...      runs kubectl against it
 #   load-image FILE [K]  loads an image archive (Docker or OCI format) into every node, or into node K
+#   load-program REFERENCE PROGRAM
+#                        makes a static program available as an image
 #   stop-node K          simulates the loss of node K: stops its kubelet, containerd and containers
 #   start-node K         starts node K. If K is above N, it joins with the taint quorate.dev/guest until stop-node
 #   inside CMD...        runs a command in its network namespace
 #   logs [PROGRAM]       prints the end of a program's log; without a name, lists the logs
 #
 # Clusters with different names (default: default) can run at the same time. A cluster's state is in
-# ${QUORATE_STATE:-/var/lib/quorate-local}/NAME. parts.sh provides kube-apiserver, kubelet, etcd, CoreDNS and the other
-# programs. QUORATE_KUBERNETES can name a directory with another version of Kubernetes. Needs root on Linux.
+# $QUORATE_STATE/NAME; the default is /var/lib/quorate-local for root, and ~/.local/state/quorate-local for other users.
+# parts.sh provides kube-apiserver, kubelet, etcd, CoreDNS and the other programs. QUORATE_KUBERNETES can name a directory
+# with another version of Kubernetes. load-image, stop-node and start-node need containers.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 ROOT=$(cd "$HERE/../.." && pwd)
 LIB=$HERE/lib
 . "$HERE/../lib/output.sh"
-for library in process network kernel pki control_plane node; do
+. "$HERE/../lib/system.sh"
+for library in process pki control_plane; do
   # shellcheck source=/dev/null
   . "$LIB/$library.sh"
 done
 
-STATE_ROOT=${QUORATE_STATE:-/var/lib/quorate-local}
+STATE_ROOT=$(state_root)
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 KUBERNETES=${QUORATE_KUBERNETES:-$PARTS}
 NAME=default
@@ -43,11 +49,15 @@ usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 set_paths() {
   [[ $NAME =~ ^[a-z0-9]([a-z0-9-]{0,18}[a-z0-9])?$ ]] || die "--name $NAME: use up to 20 lower-case letters, digits and dashes"
   STATE=$STATE_ROOT/$NAME
-  ((${#STATE} <= 70)) || die "the path of the state directory is too long for sockets ($STATE); set QUORATE_STATE to a shorter one"
   RUN=$STATE/run LOGS=$STATE/logs PKI=$STATE/pki
 }
 
-need_root() { [ "$(id -u)" = 0 ] || die "the local cluster needs root (network namespace, containers); run this as root, or use your own cluster: deploy/quickstart.sh --cluster current"; }
+# load_mode: a cluster that has no network yet has changed nothing on the host, like one with processes.
+load_mode() {
+  PODS=${1:-$(pods_of "$NAME" || echo processes)}
+  # shellcheck source=/dev/null
+  . "$LIB/pods_as_$PODS.sh"
+}
 
 exists() { [ -s "$STATE/subnet" ]; }
 need_running() {
@@ -61,28 +71,12 @@ lock() {
   flock -n 9 || { say "waiting for another command on cluster '$NAME' to finish"; flock 9; }
 }
 
-all_processes() {  # in the order of their start
-  local k
-  printf '%s\n' storage
-  for ((k = 1; k <= NODES; k++)); do printf 'containerd-node%s\n' "$k"; done
-  printf '%s\n' kube-apiserver kube-controller-manager kube-scheduler coredns volumes kube-proxy
-  for ((k = 1; k <= NODES; k++)); do printf 'kubelet-node%s\n' "$k"; done
-}
-
 healthy() {
   local name k
   exists || return 1
   for name in $(all_processes); do process_pid "$name" >/dev/null || return 1; done
   api_ready || return 1
   for ((k = 1; k <= NODES; k++)); do node_ready "$k" >/dev/null || return 1; done
-}
-
-check_host() {
-  local program
-  for program in containerd ctr runc iptables conntrack ip nsenter openssl jq curl; do
-    command -v "$program" >/dev/null || die "$program is missing; install the packages first: deploy/packages.sh cluster"
-  done
-  [ -x /usr/lib/cni/ptp ] || die "the network plugins are missing (/usr/lib/cni); install the packages first: deploy/packages.sh cluster"
 }
 
 # settle_options: what a running or half-started cluster was made with wins; to change it, take it down first.
@@ -96,91 +90,53 @@ settle_options() {
     [ -z "$STORAGE" ] || [ "$STORAGE" = "$had" ] || die "cluster '$NAME' stores its state in $had; to change that, delete it first: $0 down --name $NAME"
     STORAGE=$had
   fi
-  : "${NODES:=1}" "${STORAGE:=etcd}"
+  : "${NODES:=1}" "${STORAGE:=$DEFAULT_STORAGE}"
   [[ $NODES =~ ^[123]$ ]] || die "--nodes $NODES: expected 1, 2 or 3"
   [[ $STORAGE =~ ^(etcd|quorate)$ ]] || die "--storage $STORAGE: expected etcd or quorate"
 }
 
 up() {
-  need_root
+  choose_pods_for "$NAME"
+  load_mode "$QUORATE_PODS"
   check_host
   lock
   mkdir -p "$STATE" "$RUN" "$LOGS"
-  chmod 755 "$STATE"
+  chmod "$STATE_PERMISSIONS" "$STATE"
   settle_options
   if exists && set_addresses "$(cat "$STATE/subnet")" && healthy; then
     say "cluster '$NAME' is running: $NODES node(s), $API_URL"
     return 0
   fi
-  local parts=(tools pause kubernetes coredns)
+  local parts=("${NEEDED_PARTS[@]}")
   [ "$STORAGE" = quorate ] || parts+=(etcd)
   "$HERE/parts.sh" "${parts[@]}" >/dev/null || die "Kubernetes could not be downloaded or built; see above"
   phase "local cluster"
   claim_subnet
   printf '%s\n' "$NODES" >"$STATE/nodes"
   printf '%s\n' "$STORAGE" >"$STATE/storage-kind"
-  rm_dead_records
-  note_folders
-  save_kernel_settings
-  vacate_container_cgroup
-  say "cluster '$NAME': $NODES node(s), storage $STORAGE, network $CLUSTER_CIDR in namespace $NETNS"
-  network_up
-  pki_up
-  start_everything
+  end_orphans
+  start_cluster
   say "cluster '$NAME' is ready; export KUBECONFIG=$STATE/kubeconfig"
 }
 
-rm_dead_records() {
+# end_orphans: the children of a process that has died would run twice after its restart.
+end_orphans() {
   local dead
-  while dead=$(first_dead_process); do rm -f "$RUN/$dead.pid"; done
-}
-
-start_everything() {
-  local k
-  start_storage
-  start_api
-  pause_archive
-  for ((k = 1; k <= NODES; k++)); do start_containerd "$k"; done
-  for ((k = 1; k <= NODES; k++)); do import_pause "$k"; done
-  say "storage and container runtimes: started"
-  wait_until "the API server" 90 "$LOGS/kube-apiserver.log" api_ready
-  say "API server: ready"
-  start_controllers
-  start_dns
-  for ((k = 1; k <= NODES; k++)); do start_kubelet "$k"; done
-  start_proxy
-  apply_cluster_objects
-  start_volumes
-  wait_until "the default service account" 60 "$LOGS/kube-controller-manager.log" default_account_exists
-  for ((k = 1; k <= NODES; k++)); do
-    wait_until "node$k" 90 "$LOGS/kubelet-node$k.log" node_ready "$k"
-    say "node$k: ready"
-  done
+  while dead=$(first_dead_process); do end_process "$dead" 0; done
 }
 
 # Nobody is asked to end in good order: all that they would put in order is removed.
 down_one() {
-  local k
   lock
   if [ ! -d "$STATE" ]; then
     say "cluster '$NAME': nothing to remove"
     return 0
   fi
+  check_privileges
   NODES=3  # guests, too
   # shellcheck disable=SC2046  # names
   end_processes 0 $(all_processes)
-  for ((k = 1; k <= NODES; k++)); do end_containers "$k" & done
-  wait
-  if exists; then
-    set_addresses "$(cat "$STATE/subnet")"
-    for ((k = 1; k <= NODES; k++)); do remove_node_traces "$k"; done
-    network_down
-  fi
-  unmount_below "$STATE"
-  remove_state
-  remove_dead_sockets
-  restore_kernel_settings
-  folders_down
+  remove_cluster
   say "cluster '$NAME': removed"
 }
 
@@ -201,7 +157,6 @@ remove_state() {
 }
 
 down() {
-  need_root
   if [ "${1:-}" != --all ]; then
     down_one
     return
@@ -211,6 +166,7 @@ down() {
     [ -d "$dir" ] || { say "no clusters"; continue; }
     NAME=$(basename "$dir")
     set_paths
+    load_mode
     down_one
   done
 }
@@ -219,8 +175,8 @@ status() {
   exists || { printf "cluster '%s' does not exist\n" "$NAME"; return 1; }
   set_addresses "$(cat "$STATE/subnet")"
   NODES=$(cat "$STATE/nodes") STORAGE=$(cat "$STATE/storage-kind")
-  printf "cluster '%s': %s node(s), storage %s, network %s, API %s\nkubeconfig: %s\n" \
-    "$NAME" "$NODES" "$STORAGE" "$CLUSTER_CIDR" "$API_URL" "$STATE/kubeconfig"
+  printf "cluster '%s': %s node(s), storage %s, network %s, API %s, pods as %s\nkubeconfig: %s\n" \
+    "$NAME" "$NODES" "$STORAGE" "$CLUSTER_CIDR" "$API_URL" "$PODS" "$STATE/kubeconfig"
   local name pid bad=0
   for name in $(all_processes); do
     if pid=$(process_pid "$name"); then
@@ -232,43 +188,6 @@ status() {
   done
   api_ready || { printf '  the API server does not respond\n'; bad=1; }
   return $bad
-}
-
-load_image() {
-  local file=${1:?} first=${2:-1} last=${2:-} k jobs=() job failed=""
-  need_running
-  [ -s "$file" ] || die "the image archive '$file' does not exist"
-  for ((k = first; k <= ${last:-NODES}; k++)); do
-    node_ctr "$k" images import "$file" >"$LOGS/import-node$k.log" 2>&1 &
-    jobs+=($!)
-  done
-  for k in "${!jobs[@]}"; do
-    job=${jobs[$k]}
-    wait "$job" || { show_log "$LOGS/import-node$((k + first)).log"; failed="$failed node$((k + first))"; }
-  done
-  [ -z "$failed" ] || die "loading $file failed on:$failed"
-  say "image loaded into ${#jobs[@]} node(s): $(sed -n 's/^unpacking \([^ ]*\).*/\1/p' "$LOGS/import-node$first.log" | tr '\n' ' ')"
-}
-
-stop_node() {
-  need_running
-  end_process "kubelet-node$1"
-  end_containers "$1"
-  end_process "containerd-node$1"
-  say "node$1: stopped"
-}
-
-start_node() {
-  need_running
-  if (($1 > NODES)); then
-    NODES=$1 network_up
-    NODES=$1 pki_up
-  fi
-  start_containerd "$1"
-  import_pause "$1"
-  start_kubelet "$1"
-  wait_until "node$1" 90 "$LOGS/kubelet-node$1.log" node_ready "$1"
-  say "node$1: ready"
 }
 
 need_node() { need_running; [[ ${1:-} =~ ^[1-3]$ ]] || die "expected a node number from 1 to 3"; }
@@ -298,12 +217,15 @@ main() {
       --nodes=*) NODES=${1#*=} ;;
       --storage) STORAGE=${2:?"--storage needs a value"}; shift ;;
       --storage=*) STORAGE=${1#*=} ;;
+      --pods) QUORATE_PODS=${2:?"--pods needs a value"}; shift ;;
+      --pods=*) QUORATE_PODS=${1#*=} ;;
       -h | --help) command=help ;;
       *) rest+=("$1") ;;
     esac
     shift
   done
   set_paths
+  [ "$command" = up ] || load_mode
   case $command in
     up) [ ${#rest[@]} -eq 0 ] || die "unknown argument '${rest[*]}' for up; see $0 --help"; up ;;
     down) down "${rest[@]}" ;;
@@ -312,6 +234,11 @@ main() {
     kubeconfig) exists || die "cluster '$NAME' does not exist; start it: $0 up --name $NAME"; printf '%s\n' "$STATE/kubeconfig" ;;
     kubectl) need_running; kubectl_here "${rest[@]}" ;;
     load-image) load_image "${rest[0]:?"load-image needs an image archive"}" "${rest[1]:-}" ;;
+    load-program)
+      need_running
+      [ -x "${rest[1]:-}" ] || die "load-program needs an image reference and a program"
+      load_program "${rest[@]:0:2}"
+      ;;
     stop-node) need_node "${rest[0]:-}"; stop_node "${rest[0]}" ;;
     start-node) need_node "${rest[0]:-}"; start_node "${rest[0]}" ;;
     inside) need_running; inside "${rest[@]}" ;;

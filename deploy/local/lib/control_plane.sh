@@ -1,9 +1,9 @@
 # control_plane.sh: storage, API server, controllers, scheduler, DNS, and the cluster's own objects.
-# Sourced. REQUIRES: STATE, PKI, PARTS, KUBERNETES, STORAGE, the addresses of network.sh, process.sh.
+# Sourced. REQUIRES: STATE, PKI, PARTS, KUBERNETES, STORAGE, process.sh, and the addresses and start_inside of pods_as_*.sh.
 
-api() { curl -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
+api() { curl -sS --noproxy '*' --max-time 10 --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
 api_ready() { [ "$(api -o /dev/null -w '%{http_code}' "$API_URL/readyz")" = 200 ]; }
-kubectl_here() { "$PARTS/kubectl" --kubeconfig "$STATE/kubeconfig" "$@"; }
+kubectl_here() { "$PARTS/kubectl" --kubeconfig "$STATE/kubeconfig" --cache-dir "$STATE/kubectl-cache" "$@"; }
 
 storage_program() {
   case $STORAGE in
@@ -16,41 +16,36 @@ storage_program() {
   esac
 }
 
-start_inside() {  # start_inside NAME COMMAND...: a recorded process in the cluster's network namespace
-  local name=$1
-  shift
-  start_process "$name" nsenter --net="/run/netns/$NETNS" "$@"
-}
-
-start_storage() {
+start_storage() {  # start_storage CLIENT_URL PEER_URL [FLAG...]
   local program
   program=$(storage_program) || exit 1
   start_inside storage "$program" --name=storage --data-dir="$STATE/storage" \
-    --listen-client-urls=http://127.0.0.1:2379 --advertise-client-urls=http://127.0.0.1:2379 \
-    --listen-peer-urls=http://127.0.0.1:2380 --initial-advertise-peer-urls=http://127.0.0.1:2380 \
-    --initial-cluster=storage=http://127.0.0.1:2380
+    --listen-client-urls="$1" --advertise-client-urls="$1" \
+    --listen-peer-urls="$2" --initial-advertise-peer-urls="$2" \
+    --initial-cluster=storage="$2" "${@:3}"
 }
 
-start_api() {
+start_api() {  # start_api STORAGE_URL [FLAG...]
   start_inside kube-apiserver "$KUBERNETES/kube-apiserver" \
-    --etcd-servers=http://127.0.0.1:2379 --bind-address="$CONTROL_IP" --secure-port=6443 --advertise-address="$CONTROL_IP" \
+    --etcd-servers="$1" --bind-address="$CONTROL_IP" --secure-port="${API_URL##*:}" --advertise-address="$CONTROL_IP" \
     --tls-cert-file="$PKI/apiserver.crt" --tls-private-key-file="$PKI/apiserver.key" --client-ca-file="$PKI/ca.crt" \
     --service-account-issuer=https://kubernetes.default.svc --service-account-key-file="$PKI/sa.pub" \
     --service-account-signing-key-file="$PKI/sa.key" --service-cluster-ip-range="$SERVICE_CIDR" \
     --authorization-mode=Node,RBAC --allow-privileged=true \
     --enable-admission-plugins=NodeRestriction,OwnerReferencesPermissionEnforcement \
     --kubelet-client-certificate="$PKI/admin.crt" --kubelet-client-key="$PKI/admin.key" \
-    --kubelet-preferred-address-types=InternalIP --enable-priority-and-fairness=false
+    --kubelet-preferred-address-types=InternalIP --enable-priority-and-fairness=false "${@:2}"
 }
 
-start_controllers() {
+start_controllers() {  # start_controllers [FLAG of the controller manager...]
   start_inside kube-controller-manager "$KUBERNETES/kube-controller-manager" \
-    --kubeconfig="$PKI/controllers.kubeconfig" --bind-address=127.0.0.1 --leader-elect=false \
+    --kubeconfig="$PKI/controllers.kubeconfig" --secure-port=0 --leader-elect=false \
     --kube-api-qps=200 --kube-api-burst=300 --node-monitor-grace-period=20s \
     --service-account-private-key-file="$PKI/sa.key" --root-ca-file="$PKI/ca.crt" --use-service-account-credentials=true \
-    --cluster-signing-cert-file="$PKI/ca.crt" --cluster-signing-key-file="$PKI/ca.key"
+    --cluster-signing-cert-file="$PKI/ca.crt" --cluster-signing-key-file="$PKI/ca.key" \
+    --flex-volume-plugin-dir="$STATE/flex-volumes" "$@"
   start_inside kube-scheduler "$KUBERNETES/kube-scheduler" \
-    --kubeconfig="$PKI/scheduler.kubeconfig" --bind-address=127.0.0.1 --leader-elect=false
+    --kubeconfig="$PKI/scheduler.kubeconfig" --secure-port=0 --leader-elect=false
 }
 
 # One block answers for the cluster; the other says at once that a name outside does not exist: there is no way out.
@@ -99,7 +94,7 @@ YAML
 # disk: bound when a pod is scheduled, and tied to that node. standard-sized is standard with disks that can get full.
 cluster_objects() {
   storage_class standard Immediate 'storageclass.kubernetes.io/is-default-class: "true"'
-  storage_class standard-sized Immediate
+  [ "$PODS" = processes ] || storage_class standard-sized Immediate
   storage_class standard-local WaitForFirstConsumer
 }
 

@@ -8,7 +8,7 @@
 set -uo pipefail
 PROVISIONER=quorate.dev/local-volumes
 
-api() { curl -sS --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
+api() { curl -sS --noproxy '*' --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
 log() { printf '%s %s\n' "$(date -u +%FT%TZ)" "$*"; }
 
 bytes() { numfmt --from=auto <<<"$1"; }  # of a size such as 256Mi
