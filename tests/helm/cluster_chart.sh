@@ -4,6 +4,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 PARTS=$("$ROOT/deploy/local/parts.sh" tools gojq helm3)
 CHART=$ROOT/helm/quorate-cluster
+export GOGC=800  # saves a fifth of the time of each call of Helm
 WORK=$(mktemp -d)
 trap 'rm -rf "$WORK"' EXIT
 

@@ -52,7 +52,8 @@ grep -qx "ExecStart=$SCRATCH/local/bin/quorate-server" "$SCRATCH/local/lib/syste
   fail "the installed unit does not start the installed server"
 try_programs "$SCRATCH/local/bin"
 
-cpack --config "$BUILD/CPackConfig.cmake" -B "$SCRATCH/packages" >"$SCRATCH/cpack.log" 2>&1 ||
+cpack --config "$BUILD/CPackConfig.cmake" -D CPACK_DEBIAN_COMPRESSION_TYPE=none -B "$SCRATCH/packages" \
+  >"$SCRATCH/cpack.log" 2>&1 ||
   { tail -20 "$SCRATCH/cpack.log" >&2; fail "cpack failed"; }
 for package in quorate-server quoratectl quorate-operator; do
   deb=$(echo "$SCRATCH/packages/${package}_"*.deb)
@@ -64,9 +65,13 @@ grep -qx 'ExecStart=/usr/bin/quorate-server' "$SCRATCH/unpacked/usr/lib/systemd/
   fail "the packaged unit does not start /usr/bin/quorate-server"
 try_programs "$SCRATCH/unpacked/usr/bin"
 
-git clone -q --depth 1 "file://$ROOT" "$SCRATCH/published"
+# A repository of only what the manifests use is quick to fetch, and needs no .git in the source tree.
+git init -q "$SCRATCH/published"
+cp -r "$ROOT"/{.gitignore,crds,deploy,helm} "$SCRATCH/published/"
+git -C "$SCRATCH/published" add .
+git -C "$SCRATCH/published" -c user.name=test -c user.email=test@example.com -c commit.gpgSign=false commit -qnm manifests
 (cd "$SCRATCH" && "$PARTS/kubectl" kustomize "file://$SCRATCH/published//deploy/manifests" >rendered.yaml) ||
   fail "kubectl does not render the manifests from a git URL"
-"$PARTS/kubectl" kustomize "$SCRATCH/published/deploy/manifests" | diff -q - "$SCRATCH/rendered.yaml" >/dev/null ||
+"$PARTS/kubectl" kustomize "$ROOT/deploy/manifests" | diff -q - "$SCRATCH/rendered.yaml" >/dev/null ||
   fail "the manifests of a git URL are not those of the checkout"
 printf 'install: kubectl renders the operator from a git URL\n'
