@@ -49,7 +49,7 @@ LIBRARIES=(
   zlib1g-dev=include/zlib.h
 )
 PACKAGES_build=(
-  g++=g++ make=make dpkg-dev pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold file=file
+  'g++=g++' make=make dpkg-dev pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold file=file
   protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin
   python3=python3 'python3-yaml=lib*/python3*/*-packages/yaml' "${LIBRARIES[@]}"
 )

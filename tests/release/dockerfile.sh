@@ -46,16 +46,16 @@ dockerd --config-file daemon.json --host "$DOCKER_HOST" --containerd "$WORK/cont
 DAEMON=$!
 timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.5; done' || { tail docker.log >&2; fail "dockerd does not start"; }
 
+# This daemon has no bridge, so builds use the host's network.
+docker() { if [ "$1" = build ]; then command docker build --network host "${@:2}"; else command docker "$@"; fi; }
+export -f docker
+
 docker load --quiet --input base.tar
 # Behind a proxy, the download of Go needs the CAs that were added to this machine.
 cp -rL /usr/local/share/ca-certificates authorities
 printf 'FROM %s\nCOPY . /usr/local/share/ca-certificates/\n' "$BASE" >authorities/Dockerfile
 docker build --quiet --tag "$BASE" authorities
 git clone --quiet --config core.autocrlf=true "$ROOT" clone
-
-# This daemon has no bridge, so builds use the host's network.
-docker() { if [ "$1" = build ]; then command docker build --network host "${@:2}"; else command docker "$@"; fi; }
-export -f docker
 clone/deploy/plugin.sh --docker plugin >plugin.log 2>&1 || { tail -30 plugin.log >&2; fail "the plugin does not build"; }
 plugin/kubectl-quorate --help >/dev/null || fail "the plugin does not run"
 
