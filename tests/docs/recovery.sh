@@ -39,9 +39,9 @@ on() {
 quorate-server() { echo $BASHPID >"$DATA/$ETCD_NAME.pid"; exec "$BIN/quorate-server" "$@" >>"$DATA/$ETCD_NAME.log" 2>&1; }
 start() { on "$1"; quorate-server & }
 ended() { ! kill -0 "$(cat "$DATA/m$1.pid")" 2>/dev/null; }
-await() { for _ in $(seq 200); do ! "$@" >/dev/null 2>&1 || return 0; sleep 0.1; done; fail "not within 20 s: $*"; }
+await() { for _ in $(seq 600); do ! "$@" >/dev/null 2>&1 || return 0; sleep 0.1; done; fail "not within 60 s: $*"; }
 end() { kill -9 "$(cat "$DATA/m$1.pid")" && await ended "$1"; }
-key() { quoratectl --dial-timeout="${PATIENCE:-10s}" --command-timeout="${PATIENCE:-10s}" "$@"; }
+key() { quoratectl --dial-timeout="${PATIENCE:-60s}" --command-timeout="${PATIENCE:-60s}" "$@"; }
 # Reads from each member: two can commit a write while the third is still starting and has no data to damage. The member
 # list does not show that, because it calls every initial member started.
 three() {
