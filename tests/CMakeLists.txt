@@ -17,7 +17,7 @@ foreach(folder
     operator/cluster/act operator/controllers operator/app operator/whole operator/disasters
     backup/objectstore backup/offline ctl/output backup/engine ctl/commands
     install docs bench conformance clients chaos storage_faults partial_failures e2e fuzz helm neighbours release samples tiers)
-  add_subdirectory(${folder})
+  add_subdirectory(${folder} EXCLUDE_FROM_ALL)
 endforeach()
 
 quorate_collect(targets "${CMAKE_CURRENT_SOURCE_DIR}" BUILDSYSTEM_TARGETS)
