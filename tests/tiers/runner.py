@@ -8,7 +8,15 @@ import signal
 import sys
 import time
 
-from catalog import TIERS, Part, UsageError, estimate_minutes, make_batches, read_parts, select_tier
+from catalog import (
+    TIERS,
+    Part,
+    UsageError,
+    estimate_minutes,
+    make_batches,
+    read_parts,
+    select_tier,
+)
 from ctest_run import CtestError, Result, run_ctest, start_group
 from passes import Passes, find_changes, take_snapshot
 from report import Report, say
