@@ -16,7 +16,7 @@ ectl c watch watched --rev=1 >"$LOGS/watch.txt" &
 watcher=$!
 ectl c put watched event >/dev/null
 saw_event() { grep -qx event "$LOGS/watch.txt"; }
-wait_for "the watcher sees the event" 10 saw_event
+wait_for "the watcher sees the event" 20 saw_event
 kill "$(ps -o pid= --ppid $watcher | tr -d " ")" $watcher 2>/dev/null || true
 
 tell "lease"

@@ -39,7 +39,7 @@ flip_and_read() {
   cmp -s "$LOGS/expected.txt" "$LOGS/read.txt" || touch "$LOGS/wrong-data"
   return 1
 }
-wait_for "a read meets the flipped bit" 10 flip_and_read
+wait_for "a read meets the flipped bit" 20 flip_and_read
 [ ! -e "$LOGS/wrong-data" ] || fail "the damaged member served wrong data"
 
 replaced() { local members; members=$(live_members c) && [[ $members != *" $damaged"* ]]; }

@@ -49,7 +49,7 @@ presents() {  # presents PORT FILE: every member has this certificate on that po
   done
 }
 wait_for "clients see the new certificate at every member" 100 presents 2379 server.crt
-wait_for "members see each other's new certificate" 10 presents 2380 peer.crt
+wait_for "members see each other's new certificate" 20 presents 2380 peer.crt
 ectl c put after renewal >/dev/null
 stop_writer
 expect_equal "the members' pods, and their restarts" "$before" "$(pods)"

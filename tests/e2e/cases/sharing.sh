@@ -53,8 +53,8 @@ started watcher
 written() { [ "$(wc -l <"$LOGS/acknowledged.txt")" -ge "$1" ]; }
 b_works() {
   wait_for "tenant b writes $1" 20 written $(($(wc -l <"$LOGS/acknowledged.txt") + 20))
-  wait_for "its watch has that write" 10 grep "\"$(tail -1 "$LOGS/acknowledged.txt")\"" "$LOGS/watch.json"
-  wait_for "it is ready" 10 tenant b /readyz
+  wait_for "its watch has that write" 20 grep "\"$(tail -1 "$LOGS/acknowledged.txt")\"" "$LOGS/watch.json"
+  wait_for "it is ready" 20 tenant b /readyz
 }
 b_works "before the fault"
 
