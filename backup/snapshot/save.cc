@@ -250,18 +250,17 @@ Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
   NoteHash(client, source.endpoint, manifest);
   Status written = upload->Finish();
   if (written.ok()) written = CheckSize(store, object, manifest.stored_bytes);
-  if (written.ok()) {
+  const bool manifest_sent = written.ok();
+  if (manifest_sent) {
     written = PutManifest(store, description,
                           options.key ? SealManifest(manifest, *options.key) : ToJson(manifest));
   }
   if (!written.ok()) {
     upload.reset();  // discards an unfinished upload
-    // The store may have finished a request in spite of the error. Without a manifest the folder is
-    // not a backup, so no later command would delete the snapshot in it.
-    for (const auto& key : {description, object}) {
-      const Status removed = store.Delete(key);
-      static_cast<void>(removed.ok());
-    }
+    // The store may have finished a request in spite of the error. If the manifest may remain, so
+    // must the snapshot, or the store would hold a damaged backup.
+    if (!manifest_sent || store.Delete(description).ok())
+      static_cast<void>(store.Delete(object).ok());
     return written.error();
   }
   // An earlier run may have been killed. This one has succeeded, whatever comes of the tidying.

@@ -56,6 +56,19 @@ TEST_F(StoreErrorsTest, LatestFailsIfTheNewestManifestCannotBeRead) {
   EXPECT_EQ(Found(newer_), "AccessDenied");
 }
 
+// A failed backup deleted its snapshot although it could not delete its manifest.
+TEST_F(StoreErrorsTest, AFailedBackupLeavesNoManifestWithoutASnapshot) {
+  world_.Write(2);
+  world_.bucket.fault = [](Request request, const std::string& key) -> Status {
+    const bool fails = request == Request::kPutAnswer || request == Request::kDelete;
+    if (!fails || !key.ends_with("/manifest.json")) return {};
+    return Error{Code::kUnavailable, "503 Slow Down"};
+  };
+  ASSERT_EQ(world_.Backup(), "");
+  world_.bucket.fault = nullptr;
+  EXPECT_EQ(world_.Restore({.newest = true}).message, "");
+}
+
 // A lifecycle rule has moved it to an archive tier.
 TEST_F(StoreErrorsTest, IgnoresAnOlderUnreadableManifest) {
   FailReads(older_, Code::kPermissionDenied);
