@@ -115,13 +115,20 @@ bool IsBetterHistory(const History& history, const History& other, const Restore
          std::pair(history.reaches, history.chain.last);
 }
 
+// Whether `history` is only the state in which a restore started the cluster of `other`. If that
+// timeline ended before its first change, its fork has no line, although its backups may have one.
+bool IsOnlyStartOf(const History& history, const History& other) {
+  return history.base->forked() && history.line == nullptr && other.line != nullptr &&
+         history.timeline == other.timeline && history.cluster_id == other.cluster_id;
+}
+
 // Refuses a revision that another history of the cluster has too, restorable or not.
 Status CheckUnambiguous(const StoreContents& contents, const std::vector<History>& histories,
                         const History& chosen, const RestoreTarget& target) {
   std::set<std::string> candidates;
   std::set<const ArchiveLine*> listed;
   for (const History& history : histories) {
-    if (!history.reaches) continue;
+    if (!history.reaches || IsOnlyStartOf(history, chosen)) continue;
     candidates.insert("timeline " + history.timeline + " (from backup " +
                       history.base->backup->location + ")");
     listed.insert(history.line);

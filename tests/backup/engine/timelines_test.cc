@@ -84,6 +84,20 @@ TEST_F(TimelinesTest, ARevisionOnTwoTimelinesIsAmbiguous) {
   EXPECT_EQ(world_.Restore({.revision = 15}).timeline, "t1") << "only one has it";
 }
 
+// The fork and the backup of one timeline counted as two histories.
+TEST_F(TimelinesTest, ARestoredTimelineThatEndsWithoutAChangeIsNotAmbiguous) {
+  world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(5); }, [] {},
+               [&] { world_.cluster.Restore(0, 3, "ns/db/u/deleted"); }, [] {},
+               [&] { world_.Announce(); }, [&] { world_.Backup(); },
+               [&] { world_.cluster.Stop(); }});
+  const std::int64_t start = world_.cluster.current().revision();
+  world_.Play({[&] { world_.cluster.Recover(start); }, [&] { world_.Write(3); }, [] {},
+               [&] { world_.Announce(); }, [] {}});
+  const Outcome restored = world_.Restore({start, std::nullopt, "t1"});
+  EXPECT_EQ(restored.message, "");
+  EXPECT_EQ(restored.state, world_.cluster.eras().front().StateAt(3));
+}
+
 TEST_F(TimelinesTest, TheArchiverAsksForABaseBackupUntilItHasOne) {
   world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(5); }, [] {},
                [&] { world_.cluster.Restore(0, 3); }, [&] { world_.Announce(); }, [] {}, [] {}});
