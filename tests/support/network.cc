@@ -14,6 +14,8 @@
 #include <cstring>
 #include <thread>
 
+#include "tests/support/user_namespace.h"
+
 namespace quorate::test {
 
 bool EnterOwnNetwork() {
@@ -28,7 +30,7 @@ void InOwnNetwork(const std::function<void()>& body) {
     if (entered) body();
   });
   inside.join();
-  if (!entered) GTEST_SKIP() << "no network namespace can be made here; run the test as root";
+  if (!entered) RerunInUserNamespace("set up a network namespace with ip(8)");
 }
 
 void AddDefaultRoute(const std::string& address) {

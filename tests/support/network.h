@@ -1,7 +1,7 @@
 // Network: a private network namespace for a test, with only a loopback interface.
 //
-// A test that listens on all interfaces or on a default port is isolated there. Like tests/chaos,
-// it requires root; otherwise the test is skipped.
+// A test that listens on all interfaces or on a default port is isolated there. Without
+// privileges it runs in a user namespace, or is skipped if those are not allowed.
 #pragma once
 
 #include <functional>

@@ -2,9 +2,13 @@
 //
 // It generates typical flags, environment variables and configuration files from a seed, and starts
 // etcd and quorate-server with them. See --help.
+#include <sched.h>
+#include <unistd.h>
+
 #include <atomic>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -14,6 +18,7 @@
 #include "tests/peers/etcd.h"
 #include "tests/support/network.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::starts {
 namespace {
@@ -22,16 +27,17 @@ constexpr const char* kUsage =
     "Usage: quorate-starts [--starts N] [--seed N] [--jobs N] [--show]\n\n"
     "Starts etcd and quorate-server with the same random but typical flags, ETCD_* variables and\n"
     "configuration files. Both must start with the same members, or both must refuse to start.\n"
-    "Requires root, for network namespaces, and the etcd from deploy/local/parts.sh.\n\n"
+    "Requires root or user namespaces, and the etcd from deploy/local/parts.sh.\n\n"
     "--starts N  number of configurations to try (200)\n"
-    "--seed N    seed of the first configuration (1); each further one uses the next seed\n"
+    "--seed N    seed of the first configuration ($QUORATE_SEED_BASE, or 1)\n"
     "--jobs N    number of parallel jobs (2)\n"
     "--show      print each configuration and its result\n\n"
-    "Exit code: 0 if the servers agree, 1 if they differ, 2 if the test could not run.\n";
+    "Exit code: 0 if the servers agree, 1 if they differ, 2 if the test could not run,\n"
+    "77 if it cannot create a network namespace.\n";
 
 struct Arguments {
   std::uint64_t starts = 200;
-  std::uint64_t seed = 1;
+  std::uint64_t seed = test::SeedBase();
   std::uint64_t jobs = 2;
   bool show = false;
 };
@@ -92,7 +98,7 @@ class Run {
 
  private:
   void Work() {
-    if (!test::EnterOwnNetwork()) Refuse("cannot create a network namespace; run as root");
+    if (!test::EnterOwnNetwork()) Refuse("cannot create a network namespace");
     test::AddDefaultRoute("10.77.0.5");
     for (std::uint64_t i = 0; (i = next_++) < settings_.starts;) Try(settings_.seed + i);
   }
@@ -125,10 +131,28 @@ class Run {
   std::uint64_t differences_ = 0;
 };
 
+// Makes this process root of a new user namespace. REQUIRES: it has one thread.
+bool EnterUserNamespace() {
+  const uid_t user = geteuid();
+  const gid_t group = getegid();
+  if (unshare(CLONE_NEWUSER) != 0) return false;
+  std::ofstream("/proc/self/setgroups") << "deny";
+  std::ofstream("/proc/self/uid_map") << "0 " << user << " 1";
+  std::ofstream("/proc/self/gid_map") << "0 " << group << " 1";
+  return geteuid() == 0;
+}
+
 int Main(int argc, char** argv) {
   const Arguments settings = Parse(argc, argv);
   const std::string etcd = test::Part("etcd");
   if (etcd.empty()) Refuse(test::kNoEtcd);
+  const bool isolated =
+      test::EnterOwnNetwork() || (EnterUserNamespace() && test::EnterOwnNetwork());
+  if (!isolated) {
+    std::puts(
+        "skipped: cannot set up a network namespace with ip(8), not even in a user namespace");
+    return 77;
+  }
   return Run(settings, etcd, argv[0]).Go();
 }
 

@@ -12,6 +12,7 @@
 #include "foundation/net/endpoint.h"
 #include "foundation/net/event_loop.h"
 #include "tests/server/app/members.h"
+#include "tests/support/user_namespace.h"
 #include "tests/support/wait.h"
 
 namespace quorate::test {
@@ -192,8 +193,6 @@ class FullVolumeTest : public FullStoreTest {
   void SetUp() override {
     volume_ = members_.DataDirectory("a");
     std::filesystem::create_directories(volume_);
-    ASSERT_EQ(mount("quorate", volume_.c_str(), "tmpfs", 0, "size=400m,mode=700"), 0)
-        << strerror(errno);
   }
   void TearDown() override {
     if (members_.Running("a")) members_.Terminate("a");
@@ -203,6 +202,9 @@ class FullVolumeTest : public FullStoreTest {
 };
 
 TEST_F(FullVolumeTest, TakesWritesAgainAfterTheRunbook) {
+  if (mount("quorate", volume_.c_str(), "tmpfs", 0, "size=400m,mode=700") != 0) {
+    return RerunInUserNamespace("mount a tmpfs");
+  }
   Start({"a"}, {});
   for (int round = 0; round < 3 && !HasFatalFailure(); ++round) {
     SCOPED_TRACE(round);

@@ -12,6 +12,7 @@
 #include <random>
 #include <sstream>
 
+#include "tests/support/user_namespace.h"
 #include "tests/support/wait.h"
 
 namespace quorate::server::storage {
@@ -305,10 +306,7 @@ TEST_F(RocksBackendTest, AChangedBitIsAnErrorAndNeverAnotherValue) {
 // A small disk of its own.
 class FullDiskTest : public RocksBackendTest {
  protected:
-  void SetUp() override {
-    RocksBackendTest::SetUp();
-    ASSERT_EQ(mount("quorate", root_.c_str(), "tmpfs", 0, "size=24m"), 0) << strerror(errno);
-  }
+  bool Mount() const { return mount("quorate", root_.c_str(), "tmpfs", 0, "size=24m") == 0; }
   void TearDown() override {
     umount2(root_.c_str(), MNT_DETACH);
     RocksBackendTest::TearDown();
@@ -341,6 +339,7 @@ class FullDiskTest : public RocksBackendTest {
 // after an error (members on a full disk died by SIGABRT, with no word of the disk). Whatever file
 // the disk is full for, and wherever in it, the store says kResourceExhausted and lives.
 TEST_F(FullDiskTest, IsSaidAndLosesNothingThatWasFlushed) {
+  if (!Mount()) return test::RerunInUserNamespace("mount a tmpfs");
   Options options;
   options.write_buffer_bytes = std::size_t{1} << 20;
   for (const std::uint64_t left : {0U, 200'000U, 1'500'000U}) {
@@ -389,6 +388,7 @@ Status Reclaim(Backend& store, const std::function<void()>& look) {
 
 // Cleaning up takes room first. Compactions filled the disk, and the member ended for it.
 TEST_F(FullDiskTest, ACompactionStopsBeforeItFillsTheDisk) {
+  if (!Mount()) return test::RerunInUserNamespace("mount a tmpfs");
   Options options;
   options.disk_kept_bytes = std::size_t{4} << 20;
   auto store = Open(options);
@@ -416,6 +416,7 @@ TEST_F(FullDiskTest, ACompactionStopsBeforeItFillsTheDisk) {
 }
 
 TEST_F(FullDiskTest, AStoreThatCannotBeOpenedForItSaysSo) {
+  if (!Mount()) return test::RerunInUserNamespace("mount a tmpfs");
   Fill(0);
   const auto store = Open();
   ASSERT_FALSE(store.ok());
