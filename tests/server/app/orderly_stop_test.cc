@@ -1,7 +1,6 @@
 // What a client notices when members shut down gracefully, as in every restart by the operator.
 #include <gmock/gmock.h>
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <future>
@@ -15,11 +14,9 @@
 namespace quorate::test {
 namespace {
 
-using std::chrono::milliseconds;
-using Steady = std::chrono::steady_clock;
 using Names = std::vector<std::string>;
 
-// Writer: puts keys in sequence, and records the longest gap between two successful puts.
+// Writer: puts keys in sequence, and counts the successful puts.
 class Writer {
  public:
   explicit Writer(const Members& members, const Names& names)
@@ -28,55 +25,39 @@ class Writer {
     ends_ = true;
     thread_.join();
   }
-  milliseconds longest_pause() const { return milliseconds(longest_); }
   int written() const { return written_; }
 
  private:
   void Run() {
-    Steady::time_point last = Steady::now();
     while (!ends_) {
-      if (!Put(*client_, "k", std::to_string(written_)).empty()) continue;
-      const auto now = Steady::now();
-      const auto pause = std::chrono::duration_cast<milliseconds>(now - last).count();
-      longest_ = std::max<std::int64_t>(longest_, pause);
-      last = now;
-      ++written_;
+      if (Put(*client_, "k", std::to_string(written_)).empty()) ++written_;
     }
   }
 
   std::unique_ptr<etcdclient::Client> client_;
   std::atomic<bool> ends_ = false;
-  std::atomic<std::int64_t> longest_ = 0;
   std::atomic<int> written_ = 0;
   std::thread thread_;
 };
 
-// Without a leadership transfer, the other members would wait for the election timeout of one
-// second. One fast round is enough evidence, because a busy machine may slow down the others.
-TEST(OrderlyStopTest, StoppingTheLeaderPausesWritesForUnderASecond) {
+// The election timeout is longer than the test waits, so only a leadership transfer can pass it.
+TEST(OrderlyStopTest, WritesContinueWithoutAnElectionTimeoutWhenTheLeaderStops) {
   const Names all = {"a", "b", "c"};
   Members members(all);
-  members.StartAll();
+  for (const std::string& name : all) members.Start(name, all, {"--election-timeout=50000"});
   for (const std::string& name : all) {
     ASSERT_TRUE(members.AwaitHealthy(name)) << members.Log(name);
   }
-  milliseconds least = milliseconds::max();
-  for (int round = 0; round < 3 && least >= milliseconds(500); ++round) {
-    const std::string leader = members.AwaitLeader(all);
-    ASSERT_NE(leader, "");
-    {
-      const Writer writer(members, all);
-      while (writer.written() < 20) std::this_thread::yield();
-      EXPECT_EQ(members.Terminate(leader), 128 + 15);
-      const int then = writer.written();
-      while (writer.written() < then + 20) std::this_thread::yield();
-      least = std::min(least, writer.longest_pause());
-    }
-    members.Start(leader, all);
-    ASSERT_TRUE(members.AwaitHealthy(leader)) << members.Log(leader);
-  }
-  RecordProperty("longest_pause_ms", static_cast<int>(least.count()));
-  EXPECT_LT(least, milliseconds(500));
+  const std::string leader = members.AwaitLeader(all);
+  ASSERT_NE(leader, "");
+  const Writer writer(members, all);
+  const auto writes_continue = [&] {
+    const int goal = writer.written() + 20;
+    return WaitFor([&] { return writer.written() >= goal; }, std::chrono::seconds(25));
+  };
+  ASSERT_TRUE(writes_continue());
+  EXPECT_EQ(members.Terminate(leader), 128 + 15);
+  EXPECT_TRUE(writes_continue()) << members.Log(leader);
 }
 
 TEST(OrderlyStopTest, AStreamedRangeEndsWithAnErrorThatClientsRetry) {

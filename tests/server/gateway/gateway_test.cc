@@ -25,9 +25,11 @@ class GatewayTest : public testing::Test {
 
   HttpResponse Ask(const std::string& path, std::string body, http::Headers headers = {},
                    const std::string& method = "POST") {
+    // It only ends a hung test: megabytes of JSON take long under ThreadSanitizer.
+    constexpr std::chrono::minutes kTimeout(5);
     std::promise<Result<HttpResponse>> promise;
     client_.Fetch(harness_->listener->local(), {method, path, std::move(headers), std::move(body)},
-                  std::chrono::seconds(30), 100 << 20,
+                  kTimeout, 100 << 20,
                   [&](Result<HttpResponse> response) { promise.set_value(std::move(response)); });
     auto response = promise.get_future().get();
     EXPECT_TRUE(response.ok()) << response.error().message;
