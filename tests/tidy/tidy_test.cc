@@ -5,10 +5,11 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <initializer_list>
 #include <map>
-#include <regex>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tests/support/root.h"
@@ -108,12 +109,12 @@ const std::map<std::string, std::set<std::string>> kVendorOwners = {
 };
 
 TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
-  const std::regex include(R"(^#include <([^>]+)>)");
+  constexpr std::string_view kInclude = "#include <";
   for (const File& file : Files()) {
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
-      std::smatch match;
-      if (!std::regex_search(file.lines[i], match, include)) continue;
-      const std::string header = match[1];
+      const std::string& line = file.lines[i];
+      if (!line.starts_with(kInclude)) continue;
+      const std::string header = line.substr(kInclude.size(), line.find('>') - kInclude.size());
       for (const auto& [prefix, owners] : kVendorOwners) {
         if (!header.starts_with(prefix)) continue;
         EXPECT_TRUE(owners.contains(file.library))
@@ -142,24 +143,43 @@ bool TouchesTheWorld(const File& file) {
   return kLibraries.contains(file.library);
 }
 
+// Whether the text has one of the names, other than as part of a longer word. std::regex takes many
+// seconds for all lines.
+bool MentionsAny(std::string_view text, std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names) {
+    for (auto at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+      const std::size_t end = at + name.size();
+      if (at > 0 && IsWordChar(text[at - 1]) && IsWordChar(name.front())) continue;
+      if (end == text.size() || !IsWordChar(text[end]) || !IsWordChar(name.back())) return true;
+    }
+  }
+  return false;
+}
+
+TEST(TidyTest, FindsOnlyWholeNames) {
+  EXPECT_TRUE(MentionsAny("std::threads, std::thread", {"other", "std::thread"}));
+  EXPECT_TRUE(MentionsAny("posix::open(path)", {"::open("}));
+  EXPECT_FALSE(MentionsAny("name-XXXXXX", {"XXX"}));
+}
+
 TEST(TidyTest, OnlyDoorsTouchTheWorld) {
-  const std::regex banned(
-      R"((steady_clock::now|system_clock::now|std::rand\b|random_device|sleep_for|std::j?thread\b)"
-      R"(|::socket\(|::open\(|std::[io]?fstream))");
+  const std::initializer_list<std::string_view> banned = {
+      "steady_clock::now", "system_clock::now", "std::rand",     "random_device",
+      "sleep_for",         "std::thread",       "std::jthread",  "::socket(",
+      "::open(",           "std::fstream",      "std::ifstream", "std::ofstream"};
   for (const File& file : Files()) {
     if (TouchesTheWorld(file)) continue;
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
       const std::string code(SplitComment(file.lines[i]).code);
-      EXPECT_FALSE(std::regex_search(code, banned)) << file.At(i) << ": " << file.lines[i];
+      EXPECT_FALSE(MentionsAny(code, banned)) << file.At(i) << ": " << file.lines[i];
     }
   }
 }
 
 TEST(TidyTest, PromisesAreKeptOrNumbered) {
-  const std::regex promise(R"(\b(TODO|FIXME|XXX)\b)");
   for (const File& file : Files()) {
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
-      EXPECT_FALSE(std::regex_search(file.lines[i], promise)) << file.At(i);
+      EXPECT_FALSE(MentionsAny(file.lines[i], {"TODO", "FIXME", "XXX"})) << file.At(i);
     }
   }
 }
