@@ -116,6 +116,19 @@ std::size_t BitsChanged(const Log& log, std::string_view bytes) {
   return bits;
 }
 
+// Whether the first loss is a sector that began within the last four bytes of a record's data. The
+// checksum determines those, so the repair must restore a bit that is missing there.
+bool LostOnlyTheEndOfARecord(const Log& log, std::string_view bytes) {
+  const auto at =
+      static_cast<std::uint64_t>(std::ranges::mismatch(bytes, log.bytes).in1 - bytes.begin());
+  FrameCursor cursor(log.bytes, 0, false);
+  while (cursor.offset() <= at) CHECK(cursor.Next() == FrameCursor::Outcome::kRecord);
+  const std::string_view data = cursor.record().data;
+  if (data.empty() || cursor.offset() > bytes.size()) return false;
+  const auto end = static_cast<std::uint64_t>(data.data() - log.bytes.data()) + data.size();
+  return end <= at / kSector * kSector + 4;
+}
+
 // A power cut within the last write: sectors of it are lost, or the file had not grown yet.
 void Tear(io::Disk& disk, const Log& log, fuzz::Feed& feed) {
   std::string bytes = log.bytes;
@@ -133,8 +146,8 @@ void Tear(io::Disk& disk, const Log& log, fuzz::Feed& feed) {
   }
   Put(disk, log, bytes);
   const auto entries = ReadPrefix(disk, log);
-  // A sector in which one bit was set looks, when it is lost, as if that bit had decayed: refused.
-  if (!entries) return CHECK(BitsChanged(log, bytes) == 1);
+  // A lost sector with one set bit looks as if that bit had decayed, and may be refused.
+  if (!entries) return CHECK(BitsChanged(log, bytes) == 1 && !LostOnlyTheEndOfARecord(log, bytes));
   CHECK(*entries >= log.synced_entries);
 }
 
