@@ -80,7 +80,7 @@ class Certificates:
         if self.ca.exists():
             return
         folder.mkdir(exist_ok=True)
-        self.openssl("ca", "-days", "30")
+        self.openssl("ca", "-days", "30", "-addext", "keyUsage=critical,keyCertSign,cRLSign")
         issued = ("-days", "30", "-CA", self.ca, "-CAkey", folder / "ca.key", "-extensions", "usr_cert", "-addext")
         self.openssl("member", *issued, "subjectAltName=IP:127.0.0.1")
         self.openssl("client", *issued, "subjectAltName=DNS:client")
