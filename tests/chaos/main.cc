@@ -13,6 +13,7 @@
 #include "tests/chaos/network.h"
 #include "tests/chaos/round.h"
 #include "tests/peers/process.h"
+#include "tests/support/seed.h"
 
 namespace quorate::chaos {
 namespace {
@@ -24,7 +25,7 @@ constexpr const char* kUsage =
     "and checks the history that the clients observed. Requires root. Each round uses a new\n"
     "cluster and the next seed. Rounds repeat until the time is up.\n\n"
     "--minutes N        total duration of fault injection (2)\n"
-    "--seed N           seed of the first round (1); `commit` derives it from the git commit\n"
+    "--seed N           seed of the first round ($QUORATE_SEED_BASE, or 1)\n"
     "--members N        cluster size: 3, 5, or 0 to alternate (3)\n"
     "--faults KINDS     inject only: kill,pause,isolate,one-way,bridge,slow,disk-full,restart,\n"
     "                   kill-all,replace,compact,snapshot,move-leader\n"
@@ -39,7 +40,7 @@ constexpr const char* kUsage =
 
 struct Settings {
   double minutes = 2;
-  std::uint64_t seed = 1;
+  std::uint64_t seed = test::SeedBase();
   int members = 3;
   int faults = 0;
   int kill_all = 0;

@@ -12,6 +12,7 @@
 #include "tests/conformance/local_member.h"
 #include "tests/conformance/random_requests.h"
 #include "tests/peers/etcd.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::test {
 namespace {
@@ -226,7 +227,7 @@ unsigned SeedCount() {
   return wanted == nullptr ? 3U : static_cast<unsigned>(std::atoi(wanted));
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, StateMachineTest, testing::Range(1U, 1U + SeedCount()));
+INSTANTIATE_TEST_SUITE_P(Seeds, StateMachineTest, SeedRange(SeedCount()));
 
 }  // namespace
 }  // namespace quorate::test

@@ -11,6 +11,7 @@ import ctypes
 import fnmatch
 import functools
 import multiprocessing
+import os
 import pathlib
 import random
 import subprocess
@@ -74,7 +75,8 @@ def choose_faults(calls, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("scenario", nargs="*", default=list(SCENARIOS), help="of " + ", ".join(SCENARIOS))
-    parser.add_argument("--seed", type=int, default=1, help="chooses the data and the sample")
+    parser.add_argument("--seed", type=int, default=os.environ.get("QUORATE_SEED_BASE", "1"),
+                        help="chooses the data and the sample")
     parser.add_argument("--sample", type=int, help="so many cases of each scenario instead of all")
     parser.add_argument("--fault", default="*", help="only these cases, such as read:7:EIO or 'read:*'")
     parser.add_argument("--jobs", type=int, default=2)
@@ -86,7 +88,7 @@ def main():
         run = functools.partial(run_case, fixture, make_fixture(fixture, options.seed))
         for scenario in options.scenario:
             outcome, calls = run((scenario, NO_FAULT))
-            assert outcome != "wrong", f"{scenario} fails without a fault: {calls}"
+            assert outcome != "wrong", f"{sys.argv[0]} {scenario} --seed {options.seed} fails without a fault: {calls}"
             faults = choose_faults(calls, options)
             outcomes = collections.Counter()
             for fault, (outcome, report) in zip(faults, pool.imap(run, [(scenario, f) for f in faults]), strict=True):

@@ -6,23 +6,18 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <iostream>
 #include <set>
 
 #include "backup/snapshot/object_names.h"
 #include "tests/backup/engine/backup_world.h"
 #include "tests/sim/prng.h"
+#include "tests/support/seed.h"
 
 namespace quorate::backup {
 namespace {
 
 using std::chrono::seconds;
-
-std::uint64_t NumberFromEnvironment(const char* name, std::uint64_t otherwise) {
-  const char* const text = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): one thread
-  return text == nullptr ? otherwise : std::stoull(text);
-}
 
 bool IsUntimed(const archive::RecoveryRange& range, snapshot::ArchiveTime time) {
   return std::ranges::any_of(range.untimed, [&](const archive::UntimedSpan& span) {
@@ -442,8 +437,8 @@ TEST(BackupHistoriesTest, ADestroyedKeyDoesNotHideAnUnrecordedRecovery) {
 }
 
 TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForAValidReason) {
-  const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
-  const std::uint64_t histories = NumberFromEnvironment("QUORATE_HISTORIES", 200);
+  const std::uint64_t first = test::FirstSeed();
+  const std::uint64_t histories = test::EnvNumber("QUORATE_HISTORIES", 200);
   std::map<std::string, int> counts;
   for (std::uint64_t seed = first; seed < first + histories; ++seed) {
     RandomHistory history(seed, counts);

@@ -24,6 +24,7 @@
 #include "tests/backup/engine/no_progress.h"
 #include "tests/sim/disk.h"
 #include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::backup {
 namespace {
@@ -250,7 +251,7 @@ TEST_F(InventoryTest, DetectsAMissingLeaseWithKeysOnABusyCluster) {
 
 // A restarting application revokes its lease and grants it again with the same ID.
 TEST_F(InventoryTest, ConcurrentChangesAreNotDamage) {
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   std::size_t absent = 0;  // leases in both responses, but not in the snapshot
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {

@@ -19,6 +19,7 @@
 #include "tests/peers/minio.h"
 #include "tests/support/env_number.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::backup {
 namespace {
@@ -123,7 +124,7 @@ class KillTest : public testing::Test {
 
 TEST_F(KillTest, TheNextRunSucceedsAndLeavesNoGarbage) {
   const std::vector<std::string> commands = {"save", "copy", "restore", "delete"};
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 0);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 14);
   for (std::uint64_t run = first; run < first + runs && !HasFailure(); ++run) {
     const std::uint64_t choice = run * 27 % (commands.size() * 2 * kCalls);  // all, in mixed order

@@ -16,6 +16,7 @@
 #include "tests/backup/engine/no_progress.h"
 #include "tests/sim/disk.h"
 #include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::backup {
 namespace {
@@ -226,7 +227,7 @@ class RandomDatabase {
 };
 
 TEST(RandomDatabasesTest, ARestoredBackupEqualsItsSource) {
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
     RandomDatabase(seed).CheckBackup();
@@ -235,7 +236,7 @@ TEST(RandomDatabasesTest, ARestoredBackupEqualsItsSource) {
 }
 
 TEST(RandomDatabasesTest, EveryArchivedRevisionRestoresToItsRecordedState) {
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50) / 10 + 1;
   std::size_t compared = 0;
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {

@@ -21,6 +21,7 @@
 #include "tests/peers/minio.h"
 #include "tests/sim/disk.h"
 #include "tests/support/env_number.h"
+#include "tests/support/seed.h"
 
 namespace quorate::backup {
 namespace {
@@ -261,7 +262,7 @@ TEST(StoreFaultsTest, ReportsOnlyRealSuccessesAndLeavesNoGarbage) {
   if (test::Part("minio").empty()) FAIL() << test::kNoMinio;
   MinioServer minio(test::Part("minio"));
   ASSERT_TRUE(minio.AwaitReady()) << minio.Log();
-  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 0);
+  const std::uint64_t first = test::FirstSeed();
   const std::uint64_t end =
       first + test::EnvNumber("QUORATE_RUNS", kOperations.size() * Faults().size());
   std::atomic<std::uint64_t> next = first;

@@ -220,7 +220,7 @@ def compare(args, work):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=lambda path: pathlib.Path(path).resolve(), default="build/release/bin")
-    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--seed", type=int, default=os.environ.get("QUORATE_SEED_BASE", "1"))
     parser.add_argument("--chains", type=int, default=100, help="how many random chains to add to the reported ones")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     args = parser.parse_args()

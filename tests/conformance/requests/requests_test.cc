@@ -19,6 +19,7 @@
 
 #include "tests/conformance/requests/pair.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::test {
 namespace {
@@ -160,7 +161,7 @@ void KeepFilesInMemory() {
 void FollowAll(ShapeOf shape, int requests) {
   if (Part("etcd").empty()) FAIL() << kNoEtcd;
   KeepFilesInMemory();
-  const auto first = static_cast<unsigned>(Setting("QUORATE_SEED", 1));
+  const auto first = static_cast<unsigned>(FirstSeed());
   const auto found = Search(shape, first, Setting("QUORATE_REQUESTS", requests)).Go();
   if (!found) return;
   std::cout << found->difference << "\nlooking for fewer requests that show this"

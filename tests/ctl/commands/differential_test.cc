@@ -22,6 +22,7 @@
 #include "tests/ctl/commands/masks.h"
 #include "tests/peers/etcd.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::test {
 namespace {
@@ -275,11 +276,6 @@ struct Pair {
   Side ours{std::filesystem::path(Program("etcdctl")).parent_path(), ports};
 };
 
-std::uint64_t NumberFromEnvironment(const char* name, std::uint64_t otherwise) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? otherwise : std::strtoull(value, nullptr, 10);
-}
-
 // Runs the lines of one seed. Returns false if the data of the two servers has diverged.
 bool RunSeed(Pair& pair, std::uint64_t seed, std::uint64_t count) {
   const auto base = pair.theirs.Begin();
@@ -305,14 +301,16 @@ bool RunSeed(Pair& pair, std::uint64_t seed, std::uint64_t count) {
     EXPECT_EQ(state, expected) << repeat;
     if (state != expected) return false;
   }
-  EXPECT_EQ(pair.ours.Restored(), pair.theirs.Restored()) << "seed " << seed;
+  EXPECT_EQ(pair.ours.Restored(), pair.theirs.Restored())
+      << "again: QUORATE_SEED=" << seed << " QUORATE_LINES=" << count
+      << " build/release/tests/ctl_differential_test";
   return true;
 }
 
 TEST(DifferentialTest, RandomCommandLinesBehaveAsInEtcdsTools) {
   if (Part("etcd").empty() || Part("etcdctl").empty() || Part("etcdutl").empty()) FAIL() << kNoEtcd;
-  const std::uint64_t lines = NumberFromEnvironment("QUORATE_LINES", 2000);
-  const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
+  const std::uint64_t lines = EnvNumber("QUORATE_LINES", 2000);
+  const std::uint64_t first = FirstSeed();
   const std::uint64_t seeds = (lines + kLinesPerSeed - 1) / kLinesPerSeed;
   std::atomic<std::uint64_t> next{0};
   const auto work = [&] {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "foundation/base/fields.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::server::lease {
 namespace {
@@ -56,7 +57,7 @@ TEST_P(AttachedKeysPropertyTest, EqualsASortedSetAndEarlierListsStayUnchanged) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, AttachedKeysPropertyTest, testing::Range(1U, 6U));
+INSTANTIATE_TEST_SUITE_P(Seeds, AttachedKeysPropertyTest, test::SeedRange(5U));
 
 }  // namespace
 }  // namespace quorate::server::lease

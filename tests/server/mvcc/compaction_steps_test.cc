@@ -4,6 +4,7 @@
 
 #include "foundation/base/crc32c.h"
 #include "tests/server/mvcc/fixture.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -258,7 +259,7 @@ TEST_P(CompactionHashPropertyTest, IgnoresRemovedRowsThatAnEarlierHashStillSees)
             Expected(before, StoredRows(), previous, store_->revision()));
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, CompactionHashPropertyTest, testing::Range(1U, 13U));
+INSTANTIATE_TEST_SUITE_P(Seeds, CompactionHashPropertyTest, test::SeedRange(12U));
 
 }  // namespace
 }  // namespace quorate::server::mvcc

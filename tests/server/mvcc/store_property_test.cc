@@ -5,6 +5,7 @@
 #include "server/mvcc/write_txn.h"
 #include "tests/server/mvcc/fixture.h"
 #include "tests/server/mvcc/manual_pool.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -233,7 +234,7 @@ TEST_P(StorePropertyTest, AnswersAsTheTwinDoes) {
   EXPECT_EQ(leases_.keys, held);
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, StorePropertyTest, testing::Range(1U, 9U));
+INSTANTIATE_TEST_SUITE_P(Seeds, StorePropertyTest, test::SeedRange(8U));
 
 }  // namespace
 }  // namespace quorate::server::mvcc

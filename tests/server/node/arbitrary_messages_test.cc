@@ -11,6 +11,7 @@
 #include "foundation/base/log.h"
 #include "server/wire/raftpb.h"
 #include "tests/server/node/members.h"
+#include "tests/support/seed.h"
 
 namespace quorate::server::raft {
 namespace {
@@ -145,7 +146,7 @@ TEST_F(ArbitraryMessagesTest, NoMessageFailsACheck) {
   if (const char* seed = std::getenv("QUORATE_NODE_SEED")) return RunSeed(std::stoull(seed));
   const char* wanted = std::getenv("QUORATE_NODE_SEEDS");
   const std::uint64_t seeds = std::max(200ULL, wanted == nullptr ? 0 : std::stoull(wanted));
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+  for (std::uint64_t seed = test::SeedBase(); seed < test::SeedBase() + seeds; ++seed) {
     std::cerr << "QUORATE_NODE_SEED=" << seed << "\n";  // a CHECK would not print a SCOPED_TRACE
     ASSERT_NO_FATAL_FAILURE(RunSeed(seed));
   }

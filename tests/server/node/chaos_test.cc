@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/server/node/members.h"
+#include "tests/support/seed.h"
 
 namespace quorate::test {
 namespace {
@@ -145,7 +146,7 @@ class Chaos {
 
 // QUORATE_NODE_SEED=N replays one run, QUORATE_NODE_SEEDS=N makes that many.
 TEST(NodeChaosTest, WhatWasAnsweredStaysAndReadsAreNeverStale) {
-  std::uint64_t first = 1;
+  std::uint64_t first = SeedBase();
   std::uint64_t count = 40;
   if (const char* seed = std::getenv("QUORATE_NODE_SEED")) {
     first = std::strtoull(seed, nullptr, 10);

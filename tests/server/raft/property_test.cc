@@ -11,6 +11,7 @@
 #include "server/raft/config.h"
 #include "server/raft/log.h"
 #include "server/raft/quorum.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::server::raft {
 namespace {
@@ -179,7 +180,7 @@ TEST_P(LogPropertyTest, AgreesWithATwinThatRemembersEveryEntry) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, LogPropertyTest, testing::Range<std::uint64_t>(1, 40));
+INSTANTIATE_TEST_SUITE_P(Seeds, LogPropertyTest, test::SeedRange<std::uint64_t>(39));
 
 TEST(ConfigTest, AChangeMovesOneVoterAtMostWhateverItIs) {
   Dice dice(7);

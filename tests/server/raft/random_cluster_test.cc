@@ -9,6 +9,7 @@
 #include <string>
 
 #include "tests/server/raft/cluster.h"
+#include "tests/support/seed.h"
 
 namespace quorate::test {
 namespace {
@@ -243,7 +244,7 @@ class Chaos {
 
 // QUORATE_RAFT_SEED=N replays one run, QUORATE_RAFT_SEEDS=N makes that many.
 TEST(RandomClusterTest, KeepsItsPromisesUnderFaultsAndHealsAfterThem) {
-  std::uint64_t first = 1;
+  std::uint64_t first = SeedBase();
   std::uint64_t count = 1000;
   if (const char* seed = std::getenv("QUORATE_RAFT_SEED")) {
     first = std::strtoull(seed, nullptr, 10);

@@ -1,6 +1,7 @@
 // Power fails at a chosen change of the disk, again and again: every synced record is still there,
 // nothing else than what was appended is, and no start needs a person.
 #include "tests/server/wal/log_fixture.h"
+#include "tests/support/seed_range.h"
 
 namespace quorate::server::wal {
 namespace {
@@ -80,7 +81,7 @@ class WalCrashTest : public LogFixture, public testing::WithParamInterface<std::
   sim::Prng prng_;
 };
 
-INSTANTIATE_TEST_SUITE_P(Seeds, WalCrashTest, testing::Range<std::uint64_t>(0, 300));
+INSTANTIATE_TEST_SUITE_P(Seeds, WalCrashTest, test::SeedRange<std::uint64_t>(300));
 
 TEST_P(WalCrashTest, EverySyncedRecordSurvivesAndNothingIsInvented) {
   for (int life = 0; life < 6; ++life) {

@@ -86,7 +86,8 @@ std::string Story(std::uint64_t seed, const RunOptions& options, const std::stri
 }
 
 std::string Commit() {
-  const std::string command = "git -C '" + test::SourceRoot() + "' rev-parse --short HEAD 2>&1";
+  const std::string command =
+      "git -C '" + test::SourceRoot() + "' rev-parse --short HEAD 2>/dev/null";
   std::string text = "unknown";
   if (FILE* pipe = popen(command.c_str(), "r"); pipe != nullptr) {
     char line[64] = {};

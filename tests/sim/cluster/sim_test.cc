@@ -13,6 +13,7 @@
 
 #include "tests/sim/cluster/run.h"
 #include "tests/support/root.h"
+#include "tests/support/seed.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -55,7 +56,7 @@ void RunFresh(std::uint64_t first) {
 // Other seeds with each commit, and the same ones whenever that is tested again; the half tells the
 // two tests apart.
 std::uint64_t FreshSeed(std::uint64_t half) {
-  return 1'000'000 + 1'000 * (std::hash<std::string>()(Commit()) % 1'000'000) + 500 * half;
+  return 1'000'000 + test::SeedBase() + 500 * half;
 }
 
 TEST(SimTest, FreshSeedsHoldEveryInvariantFirstHalf) {
