@@ -103,9 +103,18 @@ describe_processes() {
 Kubernetes' control plane, the operator and the members are real. A stand-in for the kubelet runs each pod as a process
 on a loopback address. This does not cover the image, isolation, resource limits, kube-proxy, CoreDNS or the loss of a
 node; see "Pods as processes" in deploy/README.md.
-"$0 down" stops every process and deletes $(state_root)/$NAME.
+"$0 down --name $NAME" stops every process and deletes $(state_root)/$NAME.
 It keeps the packages, and several GB in $BUILD, $CACHE and ccache's directory.
 TEXT
+}
+
+# A pod's process cannot listen on a port that another program has taken for all addresses.
+warn_of_taken_ports() {
+  local port
+  for port in 2379 2380 2381 8080 8081; do
+    ! grep -qsE "$(printf ' 0+:%04X 0+:0000 0A ' "$port")" /proc/net/tcp /proc/net/tcp6 ||
+      say "warning: another program listens on port $port, which the pods need; stop it, or bind it to 127.0.0.1"
+  done
 }
 
 # Sets RELEASE and DEMO to none, own or foreign.
@@ -170,6 +179,7 @@ prepare_processes() {
   local operator=${QUORATE_BIN:-$BUILD/bin}/quorate-operator
   [ -z "$IMAGE" ] || die "pods that run as processes use no image; --image needs --cluster current or --pods containers"
   describe_processes
+  warn_of_taken_ports
   step "packages"
   "$HERE/packages.sh" build processes >&2
   prepare_parts kubernetes tools

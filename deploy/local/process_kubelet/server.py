@@ -38,6 +38,12 @@ class Handler(BaseHTTPRequestHandler):
     server: Server
     protocol_version = "HTTP/1.1"
 
+    def handle(self) -> None:
+        try:
+            super().handle()
+        except OSError as error:  # a rejected handshake, or a client that has disconnected
+            self.log_error("%s", error)
+
     def do_GET(self) -> None:
         url = urlsplit(self.path)
         verb, *names = url.path.strip("/").split("/")
@@ -64,10 +70,10 @@ class Handler(BaseHTTPRequestHandler):
 
     def _logs(self, container: Container, query: Query) -> None:
         process = container.process
-        path = container.previous_log if "previous" in query else container.log
+        path = container.previous_log if "previous" in query and process else container.log
         if not path.exists():
             raise ConfigError("the container has no such log yet")
-        with path.open("rb") as log, suppress(OSError):
+        with path.open("rb") as log:
             self._respond(HTTPStatus.OK, {"Content-Type": "text/plain"})
             self.wfile.write(b"".join(deque(log, int(query["tailLines"][0]) if "tailLines" in query else None)))
             while "follow" in query and process and process is container.process:
