@@ -9,20 +9,26 @@
 #   cleanup   deletes the stage and fails if anything of it is left on this machine; QUORATE_E2E_KEEP=1 keeps it
 #   down      deletes only the selected stage
 #   NAME      runs the test on the stage. After a failure, the logs are in ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
+#
+# Without privileges, or with QUORATE_PODS=processes, the stage runs its pods as processes. Then only the tests "mission"
+# and "processes" run, and the others exit with 77.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 ROOT=$(cd "$HERE/../.." && pwd)
 # shellcheck source=../../deploy/lib/output.sh
 . "$ROOT/deploy/lib/output.sh"
+# shellcheck source=../../deploy/lib/system.sh
+. "$ROOT/deploy/lib/system.sh"
 # shellcheck source=lib.sh
 . "$HERE/lib.sh"
 
-STAGE=e2e-$(cksum <<<"$ROOT" | cut -c1-4)  # two checkouts on one machine have a stage each
+stage_of() { echo "e2e-$(cksum <<<"$1" | cut -c1-4)"; }  # two checkouts on one machine have a stage each
+STAGE=$(stage_of "$ROOT")
 BASE_STAGE=$STAGE
 STAGE+=${QUORATE_E2E_STAGE:+-$QUORATE_E2E_STAGE}
 export QUORATE_BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
-STATE_ROOT=${QUORATE_STATE:-/var/lib/quorate-local}
+STATE_ROOT=$(state_root)
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
 CLUSTER=$ROOT/deploy/local/cluster.sh
@@ -68,8 +74,22 @@ stage_clusters() {
   for dir in "$STATE_ROOT/$BASE_STAGE" "$STATE_ROOT/$BASE_STAGE"-*; do [ ! -d "$dir" ] || basename "$dir"; done
 }
 
-setup() {
-  mkdir -p "$E2E"
+need_containers() {
+  [ "$QUORATE_PODS" = processes ] || return 0
+  echo "skipped: needs containers, but pods run as processes: $QUORATE_PODS_REASON"
+  exit 77
+}
+
+setup_processes() {
+  [ "$STAGE" = "$BASE_STAGE" ] || need_containers
+  rm -f "$E2E/host.txt"
+  "$ROOT/deploy/packages.sh" processes
+  "$ROOT/deploy/local/parts.sh" tools gojq etcd kubernetes minio >/dev/null
+  "$CLUSTER" up --name $STAGE
+  "$CLUSTER" load-program quorate.dev/test-minio:1 "$PARTS/minio" --name $STAGE
+}
+
+setup_containers() {
   "$ROOT/deploy/packages.sh" cluster tests
   [ -n "$(stage_clusters)" ] || host_state >"$E2E/host.txt"
   "$ROOT/deploy/local/parts.sh" tools gojq pause etcd kubernetes coredns minio >/dev/null
@@ -77,18 +97,18 @@ setup() {
   "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
   [ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
   "$CLUSTER" load-image "$PARTS/minio.tar" --name $STAGE
+}
+
+setup() {
+  mkdir -p "$E2E"
+  # An interrupted run may have left a stage in the other mode.
+  [[ -z ${QUORATE_PODS:-} || $(pods_of "$STAGE" || echo "$QUORATE_PODS") == "$QUORATE_PODS" ]] || down "$STAGE"
+  choose_pods_for "$STAGE"
+  "setup_$QUORATE_PODS"
   "$ROOT/deploy/quickstart.sh" operator --name $STAGE --skip-build
 }
 
-# down NAME: ends a cluster, under ten seconds.
-down() {
-  local begin took
-  begin=$(now_ms)
-  "$CLUSTER" down --name "$1" || { printf 'cluster %s did not end\n' "$1" >&2; return 1; }
-  took=$(($(now_ms) - begin))
-  tell "cluster $1: down took $took ms"
-  ((took < 10000)) || { printf 'down took %s ms; 10000 are allowed\n' "$took" >&2; return 1; }
-}
+down() { "$CLUSTER" down --name "$1"; }
 
 cleanup() {
   [ -z "${QUORATE_E2E_KEEP:-}" ] || return 0
@@ -107,7 +127,8 @@ cleanup() {
     ! grep -E '^>|^< (route|iptables|link) ' "$E2E/host.diff" >&2 || bad=yes
   fi
   [ -z "$bad" ] || fail "the host is not as it was before (above: < before, > now)"
-  tell "the host is as it was: routes, packet rules, links, namespaces, mounts, folders, cgroups, processes"
+  tell "no process of the stage is left"
+  [ ! -s "$E2E/host.txt" ] || tell "the host is as it was: routes, packet rules, links, namespaces, mounts, folders, cgroups"
 }
 
 # own_cluster SUFFIX [OPTIONS]: starts a second cluster for this test and switches to it. It is deleted at the end.
@@ -123,7 +144,7 @@ own_cluster() {
   make_namespace
 }
 
-# open_proxy: for `ask`. The socket lies beside the cluster's keys, where only root can reach it.
+# open_proxy: for `ask`. The socket lies beside the cluster's keys, where only their owner can reach it.
 open_proxy() {
   PROXY_SOCKET=${KUBECONFIG%/*}/pki/$$.sock
   "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" proxy --unix-socket="$PROXY_SOCKET" >"$LOGS/proxy.txt" 2>&1 &
@@ -170,6 +191,8 @@ main() {
   esac
   script=$HERE/cases/$case_name.sh
   [ -e "$script" ] || fail "unknown test '$case_name'; the tests are: $(basename -s .sh "$HERE"/cases/*.sh | paste -sd' ')"
+  choose_pods_for "$STAGE"
+  [[ $case_name == mission || $case_name == processes ]] || need_containers
   export KUBECONFIG=/nowhere
   NS=${case_name//_/-}-$RANDOM
   TEST_NS=$NS

@@ -1,6 +1,6 @@
 # s3.sh: MinIO in the test's namespace, and a small S3 client made of curl. Sourced by tests that need a store.
 
-S3_USER=story S3_PASSWORD=story-secret-word BUCKET=backups
+S3_USER=story S3_PASSWORD=${S3_PASSWORD:-secret-$(openssl rand -hex 12)} BUCKET=backups
 
 # Each namespace with an EtcdBackupStore needs them.
 apply_credentials() {
@@ -38,8 +38,14 @@ spec:
       - name: minio
         image: quorate.dev/test-minio:1
         imagePullPolicy: Never
-        args: [server, /data, --address, ":9000"]
-        env: [{name: MINIO_ROOT_USER, value: $S3_USER}, {name: MINIO_ROOT_PASSWORD, value: $S3_PASSWORD}, {name: HOME, value: /data}]
+        args: [server, /data, --address, "\$(POD_IP):9000"]
+        env:
+        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: MINIO_ROOT_USER, value: $S3_USER}
+        - {name: MINIO_ROOT_PASSWORD, value: $S3_PASSWORD}
+        - {name: MINIO_BROWSER, value: "off"}  # the console would listen on all addresses
+        - {name: MINIO_UPDATE, value: "off"}
+        - {name: HOME, value: /data}
         volumeMounts: [{name: data, mountPath: /data}]
         resources: {requests: {cpu: 100m}}  # without it, the other tests leave it no CPU
         # Not health/ready: that says 200 while S3's requests still get 503.

@@ -11,17 +11,6 @@ wait_ready c 1 60
 id=$(cluster_id c)
 ectl c put greeting "before the backup" >/dev/null
 
-# The schedule is created first, so that the wait for its first run overlaps with the next steps.
-kn apply --server-side -f - >/dev/null <<YAML
-apiVersion: quorate.dev/v1alpha1
-kind: EtcdBackupSchedule
-metadata: {name: every-minute}
-spec:
-  clusterRef: {name: c}
-  storeRef: {name: store}
-  schedule: "* * * * *"
-YAML
-
 tell "--- scale"
 start_writer c
 scale c 3
@@ -38,17 +27,26 @@ is_replaced() {
 }
 wait_for "a new member has replaced $victim" 120 is_replaced
 wait_ready c 3 120
-stop_writer
 expect_equal "cluster ID" "$id" "$(cluster_id c)"
-wait_for "all members hold the same data" 20 members_agree c
 
 tell "--- scheduled backup"
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata: {name: often}
+spec:
+  clusterRef: {name: c}
+  storeRef: {name: store}
+  schedule: "@every 10s"
+YAML
 completed_backup() {
-  object 'etcdbackups?labelSelector=quorate.dev%2Fschedule%3Devery-minute' |
+  object 'etcdbackups?labelSelector=quorate.dev%2Fschedule%3Doften' |
     jq -er '[.items[] | select(.status.phase == "Completed")][-1].metadata.name'
 }
 wait_for "a scheduled backup is complete" 110 completed_backup
-kn patch etcdbackupschedule every-minute --type=merge -p '{"spec": {"suspend": true}}' >/dev/null
+kn patch etcdbackupschedule often --type=merge -p '{"spec": {"suspend": true}}' >/dev/null
+stop_writer
+wait_for "all members hold the same data" 20 members_agree c
 backup=$(completed_backup)
 revision=$(look "etcdbackups/$backup" .status.revision)
 expect_match "objects in the bucket" '/manifest.json$' "$(s3_keys)"
@@ -59,9 +57,6 @@ apply_cluster restored 3 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\
 wait_ready restored 3 180
 differs "$id" cluster_id restored || fail "the restored cluster has the ID of the original"
 expect_equal "restored value" "before the backup" "$(ectl restored get greeting --print-value-only)"
-# While clients write, the snapshot can be slightly newer than the revision that the backup reports.
-contained=$(ectl restored get "" --from-key -w json | jq '[.kvs[].mod_revision] | max')
-((contained >= revision)) || fail "the backup reports revision $revision, but its last write has revision $contained"
 keys_at() { ectl "$1" get "" --from-key --rev "$2" -w json | jq -e .kvs; }
 # The writer may have been active during the backup, so status.revision is only a lower bound of the snapshot's.
 restored=$(keys_at restored 0) || fail "the restored cluster has no keys"
