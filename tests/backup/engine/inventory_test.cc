@@ -254,14 +254,17 @@ TEST_F(InventoryTest, ConcurrentChangesAreNotDamage) {
   const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   std::size_t absent = 0;  // leases in both responses, but not in the snapshot
-  for (std::uint64_t seed = first; seed < first + runs; ++seed) {
+  // Such leases are rare, so some ranges of seeds need more runs to cover them.
+  const auto end = [&] { return first + runs + (absent > runs / 50 ? 0U : 500U); };
+  for (std::uint64_t seed = first; seed < end(); ++seed) {
     sim::Prng random(seed);
     client_.before_request = [&] {
       for (std::uint64_t changes = random.Below(9); changes > 0; --changes) ChangeOne(random);
     };
     const snapshot::Entry entry = SaveOne();
     const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore);
-    ASSERT_TRUE(verified.ok()) << verified.error().message << test::ReplayHint(seed);
+    ASSERT_TRUE(verified.ok()) << verified.error().message << "; again: QUORATE_SEED=" << first
+                               << " QUORATE_RUNS=" << runs;
     const auto& leases = entry.manifest.inventory.leases;
     if (leases && !leases->count) absent += leases->named.size() - verified->same.front().second;
     ASSERT_TRUE(snapshot::Delete(store_, entry.location).ok());
