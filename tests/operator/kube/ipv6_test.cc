@@ -78,7 +78,8 @@ class Ipv6ApiServerTest : public testing::Test {
     addrinfo hints{};
     hints.ai_flags = AI_ADDRCONFIG;  // as the client resolves
     addrinfo* found = nullptr;
-    if (getaddrinfo("::1", nullptr, &hints, &found) != 0) GTEST_SKIP() << "IPv6 is not configured";
+    if (getaddrinfo("::1", nullptr, &hints, &found) != 0)
+      GTEST_SKIP() << "skipped: IPv6 is not configured";
     freeaddrinfo(found);
     std::signal(SIGPIPE, SIG_IGN);
   }
