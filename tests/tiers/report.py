@@ -39,7 +39,7 @@ def make_excerpt(output: list[str]) -> list[str]:
 def make_replay(name: str) -> str:
     """Returns the command that repeats a test with the same seeds."""
     variables = [f"{key}={os.environ[key]}" for key in ("QUORATE_SEED_BASE", "QUORATE_PODS") if key in os.environ]
-    return shlex.join([*variables, "ctest", "--preset", "all", "-R", f"^{name}$"])
+    return shlex.join([*variables, "ctest", "--preset", "release", "-R", f"^{name}$"])
 
 
 def print_list(heading: str, lines: list[str]) -> None:

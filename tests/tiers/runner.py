@@ -25,6 +25,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/release"
 SLOW = BUILD / "slow"
 CONTAINERS = os.environ.get("QUORATE_PODS") == "containers"
+# Variables that may shrink a test, such as QUORATE_SEED or GTEST_FILTER.
+TEST_OVERRIDE = re.compile(r"GTEST_|QUORATE_(?!(CACHE|STATE|PODS|PODS_REASON|SEED_BASE)$)")
 
 
 def prepare(tier: str, e2e: bool, names: list[str]) -> None:
@@ -103,8 +105,10 @@ class SlowRun:
             if part := waiting.pop(result.name, None):
                 self.report.add(result)
                 self.record(part, result)
-            elif result.failed:  # a fixture
+            elif result.failed:  # a fixture, such as the check for what the batch has left behind
                 self.report.add(result)
+                for suspect in batch:
+                    self.passes.revoke(suspect)
 
         say(f"{', '.join(waiting)} (about {estimate_minutes(batch)} min)")
         arguments = ["-R", f"^({'|'.join(map(re.escape, waiting))})$", "-j", str(batch[0].jobs)]
@@ -120,6 +124,8 @@ class SlowRun:
             say(f"not recorded: {part.name} has skipped tests")
         elif starts_pods(part) and not CONTAINERS:
             say(f"not recorded: {part.name} ran without containers")
+        elif overrides := sorted(filter(TEST_OVERRIDE.match, os.environ)):
+            say(f"not recorded: {part.name} ran with {', '.join(overrides)} set")
         elif changes := find_changes(self.snapshot, take_snapshot(ROOT), part.scope):
             say(f"not recorded: {part.name} passed, but {', '.join(changes[:3])} changed during the run")
         else:

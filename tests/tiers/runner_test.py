@@ -52,6 +52,7 @@ class RunnerTest(unittest.TestCase):
         self.write("server/a.cc", "old\n")
         subprocess.run(["cmake", "-S", ".", "-B", "build/release"], cwd=self.root, check=True, capture_output=True)
         self.pods, self.output = "containers", ""
+        self.variables = {"PATH": os.environ["PATH"]}
 
     def write(self, name: str, text: str) -> None:
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -60,7 +61,7 @@ class RunnerTest(unittest.TestCase):
     def start(self, arguments: str) -> subprocess.Popen[str]:
         self.write("build/ran", "")
         return subprocess.Popen([sys.executable, "tests/tiers/runner.py", *arguments.split()], cwd=self.root, text=True,
-                                env=os.environ | {"QUORATE_PODS": self.pods, "QUORATE_SEED_BASE": "42"},
+                                env=self.variables | {"QUORATE_PODS": self.pods, "QUORATE_SEED_BASE": "42"},
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def expect(self, arguments: str, status: int, ran: list[str]) -> None:
@@ -109,6 +110,20 @@ class RunnerTest(unittest.TestCase):
         self.write("build/server.a.one", "")
         self.expect("slow release", 0, ["e2e.code", "server.a.one", "setup"])
         self.assertIn("0 tests failed out of 3", self.output)
+
+    def test_a_failed_cleanup_revokes_the_passes_of_its_batch(self) -> None:
+        cleanup = "sample(cleanup e2e)\nset_tests_properties(cleanup PROPERTIES FIXTURES_CLEANUP stage)"
+        self.write("CMakeLists.txt", PROJECT + cleanup)
+        self.write("build/prepare", "cmake build/release")
+        self.write("build/cleanup", "exit 1")
+        self.expect("slow release", 1, ["cleanup", *GATE])
+        self.expect("slow release", 1, ["cleanup", "e2e.code", "e2e.docs", "setup"])
+
+    def test_the_replay_of_one_seed_is_no_pass(self) -> None:
+        self.variables["QUORATE_SEED"] = "7"
+        self.expect("slow server.a", 0, ["server.a.one"])
+        del self.variables["QUORATE_SEED"]
+        self.expect("slow release", 0, GATE)
 
     def test_a_change_invalidates_the_parts_that_depend_on_it(self) -> None:
         self.expect("slow release", 0, GATE)
