@@ -128,8 +128,10 @@ end_orphans() {
 # Nobody is asked to end in good order: all that they would put in order is removed.
 down_one() {
   lock
-  if [ ! -d "$STATE" ]; then
-    say "cluster '$NAME': nothing to remove"
+  if [[ ! -d $RUN || ! -d $LOGS ]]; then
+    [[ $EUID == 0 || -n ${QUORATE_STATE:-} || ! -d /var/lib/quorate-local/$NAME ]] ||
+      die "cluster '$NAME' belongs to root; run this as root"
+    say "cluster '$NAME': nothing to remove in $STATE_ROOT"
     return 0
   fi
   check_privileges

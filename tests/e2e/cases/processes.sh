@@ -147,3 +147,6 @@ suggested 'deploy/quickstart.sh down'
 expect_nothing "processes after down" running_in "$groups"
 [ ! -e "$STATE" ] || fail "down has left $STATE"
 user tests/e2e/run.sh cleanup
+user mkdir -p "$SCRATCH/shared/photos"
+user env QUORATE_STATE="$SCRATCH/shared" deploy/local/cluster.sh down --all
+[ -d "$SCRATCH/shared/photos" ] || fail "down has deleted a directory that is no cluster"
