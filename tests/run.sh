@@ -30,6 +30,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$ROOT/deploy/lib/build.sh"
 # shellcheck source=../deploy/lib/system.sh
 . "$ROOT/deploy/lib/system.sh"
+# shellcheck source=support/seed.sh
+. "$ROOT/tests/support/seed.sh"
 export STARTED_MS
 
 TIER="" E2E=yes LABELED="" LIST="" SLOW_PARTS=() OPTIONS=()
@@ -76,16 +78,14 @@ install_packages() {
   local groups=(build tests)
   [[ -z $E2E || $QUORATE_PODS != containers ]] || groups+=(cluster)
   [[ $TIER == default && $QUORATE_PODS == containers ]] || groups+=(processes)
-  [ "$TIER" = default ] || groups+=(lint extended)
+  [ "$TIER" = default ] || groups+=(extended)
+  [[ $TIER == default || -n $LABELED && ! ${OPTIONS[*]} =~ lint|extended ]] || groups+=(lint)
   [ "$TIER" != slow ] || groups+=(fuzz)
   "$ROOT/deploy/packages.sh" "${groups[@]}" >&2
 }
 
-# The hash of the commit's tree stays the same if a rebase or a merge changes no file.
 choose_seed() {
-  local tree=0
-  [ ! -e "$ROOT/.git" ] || tree=$(git -C "$ROOT" rev-parse 'HEAD^{tree}' 2>/dev/null) || tree=0
-  export QUORATE_SEED_BASE=${QUORATE_SEED_BASE:-$((0x${tree:0:12} % 1000000000 + 1))}
+  export QUORATE_SEED_BASE=${QUORATE_SEED_BASE:-$(commit_seed "$ROOT")}
   [[ $QUORATE_SEED_BASE =~ ^([1-9][0-9]{0,8}|1000000000)$ ]] || die "QUORATE_SEED_BASE must be a number from 1 to 1000000000"
   say "seeds start at QUORATE_SEED_BASE=$QUORATE_SEED_BASE"
 }
@@ -93,6 +93,7 @@ choose_seed() {
 parse "$@"
 [ -z "$LIST" ] || exec "${RUNNER[@]}" slow "${SLOW_PARTS[@]}" --list
 choose_pods /etc/os-release
+[[ -z $E2E || $QUORATE_PODS == containers ]] || warn_of_taken_ports
 choose_seed
 install_packages
 need_go

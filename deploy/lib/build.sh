@@ -71,7 +71,7 @@ prepare_base_image() {
   nice "$ROOT/deploy/image.sh" --base </dev/null >"$BUILD/base-image.log" 2>&1 &
 }
 
-# build TARGET...: none means everything. The last component of BUILD names the preset.
+# build TARGET...: none means the programs and the quick tests. The last component of BUILD names the preset.
 build() {
   local begin=$SECONDS
   mkdir -p "$BUILD"
@@ -80,7 +80,7 @@ build() {
     cmake -S "$ROOT" --preset "${BUILD##*/}" >"$BUILD/configure.log" 2>&1 ||
       { show_log "$BUILD/configure.log" 30; die "configuring failed; the log is above and in $BUILD/configure.log"; }
   fi
-  say "building ${*:-everything} with $(build_jobs) jobs"
+  say "building ${*:-the default targets} with $(build_jobs) jobs"
   ninja -C "$BUILD" -j "$(build_jobs)" "$@" 2>&1 | thin_progress || die "the build failed; see above"
   say "built in $((SECONDS - begin)) s"
 }

@@ -102,3 +102,12 @@ choose_pods_for() {
   fi
   choose_pods /etc/os-release
 }
+
+# A pod's process cannot listen on a port that another program has taken for all addresses.
+warn_of_taken_ports() {
+  local port
+  for port in 2379 2380 2381 8080 8081; do
+    ! grep -qsE "$(printf ' 0+:%04X 0+:0000 0A ' "$port")" /proc/net/tcp /proc/net/tcp6 ||
+      say "warning: another program listens on port $port, which the pods need; stop it, or bind it to 127.0.0.1"
+  done
+}

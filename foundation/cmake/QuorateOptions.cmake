@@ -1,5 +1,11 @@
 # One INTERFACE target carries every flag. Libraries link it PRIVATE, so nothing leaks.
-option(QUORATE_WERROR "Treat warnings as errors" ON)
+
+# Other compilers than those of Debian 12 and 13 have other warnings, which must not stop a user's build.
+set(is_tested_compiler OFF)
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 1[24]\\.2\\.")
+  set(is_tested_compiler ON)
+endif()
+option(QUORATE_WERROR "Treat warnings as errors" ${is_tested_compiler})
 set(QUORATE_SANITIZE "" CACHE STRING "Sanitizer list, e.g. address,undefined or thread")
 
 if(NOT CMAKE_BUILD_TYPE)

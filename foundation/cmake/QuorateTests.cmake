@@ -41,6 +41,7 @@ add_dependencies(all_tests default_tier)
 add_dependencies(default_tier quorate-server quoratectl quorate-operator)
 
 set(QUORATE_NO_TEST_RAN "PASSED +. 0 tests")  # GoogleTest succeeds if its filter matches nothing
+set(QUORATE_WITH_PRIVILEGES ${PROJECT_SOURCE_DIR}/tests/support/with-privileges.sh)  # a prefix for a test's command
 
 # quorate_test(<name> [APART [EXTENDED filter | EXCEPT filter]] SOURCES ... USES ... [LINKS ...] LABELS ... [TIMEOUT seconds]
 #              [COST seconds] [ENVIRONMENT VARIABLE=value]):

@@ -1,6 +1,6 @@
 # End-to-end tests on a real Kubernetes. Each script in cases/ is one ctest test. They share a local cluster (the "stage"), which
 # e2e.setup starts and e2e.cleanup deletes, and each has its own namespace.
-#   ctest --preset all -L e2e -j 5   runs those of CI
+#   ctest --preset release -L e2e -j 5   runs those of CI
 #   tests/e2e/run.sh NAME            runs one, after tests/e2e/run.sh setup
 quorate_program(quorate-checker SOURCES checker.cc USES base etcdclient)
 quorate_program(quorate-ask SOURCES ask.cc)

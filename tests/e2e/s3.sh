@@ -67,7 +67,7 @@ s3() {
     hash=$(sha256sum "$3" | cut -d' ' -f1)
     body=(--data-binary "@$3" -H 'Content-Type: application/octet-stream')
   fi
-  curl -sS --fail --max-time 20 -X "$1" --aws-sigv4 aws:amz:us-east-1:s3 --user "$S3_USER:$S3_PASSWORD" \
+  curl -sS --fail --noproxy '*' --max-time 20 -X "$1" --aws-sigv4 aws:amz:us-east-1:s3 --user "$S3_USER:$S3_PASSWORD" \
     -H "x-amz-content-sha256: $hash" "${body[@]}" "$S3_URL$2"
 }
 

@@ -1,6 +1,6 @@
 # etcd and quorate-server, started with the same random flags, variables and files.
 #   build/release/bin/quorate-starts --help             long runs, by hand
-#   ctest --preset all -R conformance.starts            50 of them
+#   ctest --preset release -R conformance.starts            50 of them
 quorate_program(quorate-starts SOURCES main.cc settings.cc setup.cc start_comparison.cc
   USES test_peers test_support config membership base)
 add_dependencies(quorate-starts quorate-server)

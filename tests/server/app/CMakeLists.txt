@@ -23,7 +23,8 @@ quorate_test(bad_input_process SOURCES bad_input_process_test.cc
 add_dependencies(bad_input_process_test quorate-server)
 # Features that users reach through command lines, HTTP and other people's client libraries.
 foreach(name data_directory diagnostics draining drop_in)
-  add_test(NAME server_scripts.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${name}_test.py)
+  add_test(NAME server_scripts.${name} COMMAND ${QUORATE_WITH_PRIVILEGES}
+    python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${name}_test.py)
   set_tests_properties(server_scripts.${name} PROPERTIES LABELS conformance TIMEOUT 600 COST 50
     ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()
