@@ -126,7 +126,7 @@ options() {
   local option
   for option in $(grep -ohE -- '(^|[ `(])--[a-z][a-z0-9-]+' "${PAGES[@]}" | tr -d ' `(' | cut -c3- | sort -u); do
     case $option in
-      experimental- | help | gtest | preset | build | target | install | prefix | config) continue ;;  # everybody's, gtest's, cmake's
+      experimental- | help | gtest | preset | build | target | install | prefix | config | test-dir) continue ;;  # everybody's, gtest's, cmake's
       atomic | no-hooks | rollback-on-failure) continue ;;  # helm's
       create-namespace | set | reuse-values | take-ownership | force-conflicts | server-side | format | now) continue ;;  # helm's, kubectl's, aws', systemctl's
       wait | for | overwrite | previous | sort-by | type) continue ;;                                 # helm's, kubectl's
