@@ -39,7 +39,7 @@ render_operator() {
   printf '# Made from helm/quorate-operator by deploy/sync.sh; do not edit.\n'
   printf -- '---\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: quorate-system\n  labels:\n    pod-security.kubernetes.io/enforce: restricted\n'
   "$HELM" template quorate-operator "$CHART" --namespace quorate-system --set crds.install=false |
-    sed '/^# Source: /d; /helm.sh\/chart: /d; /managed-by: Helm/d'
+    sed '/^$/d; /^# Source: /d; /helm.sh\/chart: /d; /managed-by: Helm/d'
 }
 
 main() {
