@@ -132,6 +132,7 @@ down_one() {
     [[ $EUID == 0 || -n ${QUORATE_STATE:-} || ! -d /var/lib/quorate-local/$NAME ]] ||
       die "cluster '$NAME' belongs to root; run this as root"
     say "cluster '$NAME': nothing to remove in $STATE_ROOT"
+    rm -f "$STATE_ROOT/.$NAME.lock"
     return 0
   fi
   check_privileges

@@ -24,9 +24,9 @@ def expand(text: str, variables: dict[str, str]) -> str:
 
 
 def translate_paths(text: str, mounts: dict[str, Path]) -> str:
-    """Replaces the mount paths with which a path or a file URL in `text` begins."""
+    """Replaces the mount paths with which a path in `text` begins, also in a URL without a host."""
     longest_first = "|".join(map(re.escape, sorted(mounts, key=len, reverse=True)))
-    pattern = rf"(?:(?<=file://)|(?<![\w./:-]))(?:{longest_first})(?![\w.-])"
+    pattern = rf"(?:(?<=://)|(?<![\w./:-]))(?:{longest_first})(?![\w.-])"
     return re.sub(pattern, lambda match: str(mounts[match[0]]), text)
 
 

@@ -77,6 +77,27 @@ watch_shows() { [[ $(suggested 'kubectl get' 'timeout 3') == *5/5* ]]; }
 wait_for "the watch shows five members" 30 watch_shows
 expect_match "explain" replicas "$(suggested 'kubectl explain')"
 
+tell "--- a backup to a PVC stays in the state directory"
+kn create -f - >/dev/null <<YAML
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: backups}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata: {name: disk}
+spec: {pvc: {claimName: backups, subPath: production}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackup
+metadata: {name: first}
+spec: {clusterRef: {name: demo}, storeRef: {name: disk}}
+YAML
+kn wait etcdbackup/first --for=jsonpath='{.status.phase}'=Completed --timeout=3m
+volume=$(K get pv "$(look persistentvolumeclaims/backups .spec.volumeName)" -o jsonpath='{.spec.local.path}')
+expect_match "the backup" "^$STATE/.*/production/default/demo/" "$(user find "$volume" -name manifest.json)"
+
 tell "--- every listener is on loopback, and the control plane requires credentials"
 user deploy/local/cluster.sh load-program test-minio "$SCRATCH/.cache/quorate/parts/minio" --name "$NAME"
 start_minio
