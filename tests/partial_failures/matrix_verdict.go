@@ -18,6 +18,8 @@ type exception struct {
 var exceptions = []exception{
 	{"cut-one", "node-all", []asset{assetLease, assetLock},
 		"after a renewal times out, the library picks a random endpoint, which can be the same; this also happens on etcd"},
+	{"cut-one", "*ctl-all", []asset{assetCalls},
+		"a put times out if the client happens to send it to the member that is cut off; this also happens on etcd"},
 }
 
 // A comparison has the results of one fault.
