@@ -16,12 +16,17 @@ if(QUORATE_LTO)
   add_link_options("$<IF:$<BOOL:$<TARGET_PROPERTY:QUORATE_LINKS_WITH_LTO>>,-flto=auto,-fno-lto>")
 endif()
 
+function(quorate_make_cold target)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  set_target_properties(${target} PROPERTIES QUORATE_COLD ON)
+endfunction()
+
 # quorate_optimize(TARGET): for a library of the current directory.
 function(quorate_optimize target)
   cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY "${PROJECT_SOURCE_DIR}" OUTPUT_VARIABLE directory)
   list(JOIN QUORATE_COLD_DIRECTORIES "|" cold)
   if(directory MATCHES "^(${cold})(/|$)")
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+    quorate_make_cold(${target})
   else()
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-fno-plt> "$<$<BOOL:${QUORATE_LTO}>:-flto;-ffat-lto-objects>")
   endif()
