@@ -4,9 +4,9 @@ project(quorate VERSION 0.5.0 LANGUAGES C CXX)
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/foundation/cmake")
 include(QuorateOptions)   # warnings, sanitizers, ccache: one INTERFACE target, quorate::options
 include(QuorateVendors)   # vendor::* targets for third-party packages
+include(QuorateOptimization)  # which code gets -O1, and which -O2
 include(QuoratePrecompiled)  # headers that are parsed once
 include(QuorateJoined)    # the sources of a target are compiled as one
-include(QuorateOptimization)  # which code gets -O1, and which -O2
 include(QuorateLibraries) # quorate_library() and quorate_program()
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
