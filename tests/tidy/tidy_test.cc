@@ -52,24 +52,36 @@ TEST(TidyTest, HeadersBeginByNamingWhatTheyAre) {
   }
 }
 
+// The number of lines of each function outside a class, by the index of its first line. After
+// clang-format, only the first line of its signature and its closing brace are not indented.
+std::map<std::size_t, std::size_t> FunctionLengths(const std::vector<std::string>& lines) {
+  std::map<std::size_t, std::size_t> lengths;
+  std::size_t first = 0;
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string& line = lines[i];
+    if (line == "}") lengths[first] = i - first + 1;
+    if (!line.empty() && line[0] != ' ' && line[0] != '#') first = i;
+  }
+  return lengths;
+}
+
+TEST(TidyTest, AWrappedSignatureCountsTowardsAFunctionsLength) {
+  const std::vector<std::string> lines = {"struct Point {",
+                                          "  int x;",
+                                          "};",
+                                          "int Add(int a,",
+                                          "        int b) {",
+                                          "",
+                                          "  return a + b;",
+                                          "}",
+                                          "}  // namespace"};
+  EXPECT_EQ(FunctionLengths(lines), (std::map<std::size_t, std::size_t>{{3, 5}}));
+}
+
 TEST(TidyTest, FunctionsFitAScreen) {
   for (const File& file : Files()) {
-    std::size_t opened = 0;
-    bool open = false;
-    for (std::size_t i = 0; i < file.lines.size(); ++i) {
-      const std::string& line = file.lines[i];
-      const bool function_head = line.find('(') != std::string::npos || line.ends_with(") {") ||
-                                 line.ends_with(") const {");
-      if (!open && function_head && line.ends_with(" {") && !line.starts_with(" ") &&
-          !line.starts_with("//") && !line.starts_with("namespace") && !line.starts_with("class") &&
-          !line.starts_with("struct") && !line.starts_with("enum")) {
-        open = true;
-        opened = i;
-      }
-      if (line.starts_with("}") && open) {
-        EXPECT_LE(i - opened + 1, kFunctionLinesMax) << file.At(opened);
-        open = false;
-      }
+    for (const auto& [first, length] : FunctionLengths(file.lines)) {
+      EXPECT_LE(length, kFunctionLinesMax) << file.At(first);
     }
   }
 }
