@@ -19,6 +19,11 @@ void AddMatchingKeys(const archive::RevisionChanges& changes, const ChangeQuery&
   for (const archive::Change& change : changes.changes) {
     const std::string_view key = offline::KeyOfRecord(change.record);
     if (!key.starts_with(query.prefix) || (query.only_deletions && !change.deleted)) continue;
+    if (change.deleted) {
+      std::string& prefix = found.deleted_prefix;
+      if (found.deletions == 0) prefix = key;
+      prefix.erase(std::ranges::mismatch(prefix, key).in1, prefix.end());
+    }
     ++(change.deleted ? found.deletions : found.puts);
     if (found.keys.size() == query.keys_max) continue;
     found.keys.push_back(

@@ -42,6 +42,7 @@ struct FoundRevision {
   std::optional<snapshot::ArchiveTime> after;
   std::size_t puts = 0;
   std::size_t deletions = 0;
+  std::string deleted_prefix;  // the longest prefix that all deleted keys share
   std::vector<ChangedKey> keys;
 };
 

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <utility>
 
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/restore/deletion_watch.h"
 #include "backup/snapshot/report.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/etcd_errors.h"
@@ -33,6 +35,7 @@ constexpr std::size_t kNamesBytesMax = 2000;
 struct KeyChange {
   KeyAction action = KeyAction::kCreated;
   std::int64_t mod_revision = 0;  // that the key had at the planned revision; 0: it did not exist
+  bool deleted_since = false;     // after the planned revision; tracked only with only_missing
 };
 
 struct Operation {
@@ -90,9 +93,10 @@ class KeyWriter {
     } else {
       TRY(Write());
     }
-    std::ranges::stable_sort(result_.names, {}, [](const KeyOutcome& named) {
-      return named.action == KeyAction::kConflict ? 0 : 1;
-    });
+    for (auto& [action, keys] : names_) {
+      keys.resize(std::min(keys.size(), options_.names_max - result_.names.size()));
+      for (std::string& key : keys) result_.names.push_back({action, std::move(key)});
+    }
     return std::move(result_);
   }
 
@@ -123,6 +127,7 @@ class KeyWriter {
     request.set_key(span.begin);
     request.set_range_end(span.end);
     request.set_revision(result_.planned_at);
+    request.set_keys_only(options_.only_missing);
     for (std::int64_t keys = kPageKeysMin;;) {
       request.set_limit(keys);
       const auto page = client_.Range(request);
@@ -146,6 +151,10 @@ class KeyWriter {
   }
 
   void Classify(const mvccpb::KeyValue& current) {
+    if (options_.only_missing) {
+      changes_.erase(current.key());
+      return;
+    }
     const auto past = past_.keys().find(current.key());
     const bool existed = past != past_.keys().end();
     const std::int64_t lease = existed ? past->second.lease : 0;
@@ -173,6 +182,11 @@ class KeyWriter {
   // Values are restored in their original write order, and deletions come last, so no key is
   // missing in between.
   Status Write() {
+    if (options_.only_missing && !changes_.empty()) {
+      deletions_.emplace(client_,
+                         offline::KeySpan{changes_.begin()->first, changes_.rbegin()->first + '\0'},
+                         result_.planned_at);
+    }
     TRY(past_.ForEach([&](const offline::PastValue& past) -> Status {
       const auto found = changes_.find(past.key);
       if (found == changes_.end() || found->second.action == KeyAction::kDeleted) return {};
@@ -202,7 +216,9 @@ class KeyWriter {
 
   Status Commit(std::vector<Operation> operations) {
     for (int attempt = 1; !operations.empty();) {
-      if (options_.interrupted && options_.interrupted(milliseconds(0))) return Interrupted();
+      if (IsInterrupted()) return Interrupted();
+      if (deletions_) TRY(SkipDeletedKeys(operations));
+      if (operations.empty()) break;
       const auto answer = client_.Txn(TransactionOf(operations));
       if (answer.ok()) {
         result_.revision = std::max(result_.revision, answer->header().revision());
@@ -227,6 +243,26 @@ class KeyWriter {
       }
     }
     return {};
+  }
+
+  Status SkipDeletedKeys(std::vector<Operation>& operations) {
+    const auto mark = [this](const std::string& key) {
+      const auto found = changes_.find(key);
+      if (found != changes_.end()) found->second.deleted_since = true;
+    };
+    const Status seen = deletions_->CatchUp(mark, [this] { return IsInterrupted(); });
+    if (!seen.ok())
+      return seen.error().code == Code::kCancelled ? Interrupted() : Explain(seen.error());
+    std::erase_if(operations, [this](const Operation& operation) {
+      const bool deleted = changes_.at(operation.key).deleted_since;
+      if (deleted) Count(KeyAction::kConflict, operation.key);
+      return deleted;
+    });
+    return {};
+  }
+
+  bool IsInterrupted() const {
+    return options_.interrupted && options_.interrupted(milliseconds(0));
   }
 
   static Error Interrupted() {
@@ -280,13 +316,15 @@ class KeyWriter {
     if (action == KeyAction::kChanged) ++result_.changed;
     if (action == KeyAction::kDeleted) ++result_.deleted;
     if (action == KeyAction::kConflict) ++result_.conflicts;
-    if (result_.names.size() < options_.names_max) result_.names.push_back({action, key});
+    if (names_[action].size() < options_.names_max) names_[action].push_back(key);
   }
 
   etcdclient::Client& client_;
   const offline::PastKeys& past_;
   const KeyRestoreOptions& options_;
   KeyRestoreResult result_;
+  std::map<KeyAction, std::vector<std::string>> names_;
+  std::optional<DeletionWatch> deletions_;
   std::map<std::string, KeyChange, std::less<>> changes_;
   std::map<std::int64_t, bool> leases_;  // whether each lease still exists
   std::vector<Operation> waiting_;

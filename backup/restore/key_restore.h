@@ -7,6 +7,10 @@
 // revision. An interrupted run can be repeated with the same revision: it recognizes its own
 // changes, and reports the total of both runs.
 //
+// With only_missing, keys are only created, so later writes stay. A key that was created and
+// deleted again after the plan is a conflict too, unless both happen between the last look at the
+// cluster's history and the transaction that follows it.
+//
 // A key with a lease belongs to a running application. It is restored only if its original lease
 // still exists. A key that has since been attached to another lease is skipped.
 //
@@ -33,16 +37,18 @@ struct KeyRestoreOptions {
   std::vector<offline::KeySpan> keys{};
   std::int64_t planned_at = 0;  // revision of the cluster; 0: the current one
   bool dry_run = false;         // only compares
+  bool only_missing = false;    // neither changes nor deletes a key
   std::size_t names_max = 50;   // maximum number of keys listed in the result
   // Waits up to this time. If it returns true, the run stops after the current transaction.
   std::function<bool(std::chrono::milliseconds)> interrupted{};
 };
 
+// In the order in which keys are listed: what a user must not overlook comes first.
 enum class KeyAction {
-  kCreated,
-  kChanged,
-  kDeleted,
   kConflict,  // changed after the plan, so it is skipped
+  kDeleted,
+  kChanged,
+  kCreated,
 };
 
 struct KeyOutcome {
@@ -61,7 +67,7 @@ struct KeyRestoreResult {
   std::int64_t leased = 0;     // skipped because of their leases
   std::int64_t conflicts = 0;  // skipped because they changed after the plan
   std::int64_t revision = 0;   // of the cluster after the last transaction; 0: nothing was written
-  std::vector<KeyOutcome> names{};  // conflicts first
+  std::vector<KeyOutcome> names{};  // ordered by action
 };
 
 Result<KeyRestoreResult> RestoreKeys(etcdclient::Client& client, const offline::PastKeys& past,

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cctype>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <ostream>
@@ -134,11 +135,44 @@ void ExplainSearch(std::ostream& err, const FoundChanges& changes, const ChangeQ
   } else if (archive_end < query.until) {
     err << "The archive ends at " << backup::snapshot::ToText(archive_end) << ".\n";
   }
-  const auto largest = std::ranges::max_element(changes.revisions, {}, &FoundRevision::deletions);
-  if (largest == changes.revisions.end() || largest->deletions == 0) return;
+}
+
+// Quotes a prefix for a shell. An argument cannot contain a zero byte, so the prefix ends there.
+std::string PrefixArgument(std::string_view prefix) {
+  prefix = prefix.substr(0, prefix.find('\0'));
+  if (prefix.empty()) return "''";
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  for (const char c : prefix) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 ||
+        std::string_view("/._-:@+,=").find(c) != std::string_view::npos) {
+      text += c;
+    } else {
+      (text += "\\x") += {kDigits[byte >> 4U], kDigits[byte & 15U]};
+    }
+  }
+  return text == prefix ? text : "$'" + text + "'";
+}
+
+// The narrowest prefix keeps the restore away from keys that were deleted on purpose afterwards.
+void RecommendRestore(std::ostream& err, const std::vector<FoundRevision>& found,
+                      bool has_several_folders) {
+  const auto largest = std::ranges::max_element(found, {}, &FoundRevision::deletions);
+  if (largest == found.end() || largest->deletions == 0) return;
+  const std::string point =
+      "--revision " + std::to_string(largest->revision - 1) + " --timeline " + largest->timeline;
   err << "The largest deletion is at revision " << largest->revision
-      << ". To restore the state before it, use --revision " << largest->revision - 1
-      << " --timeline " << largest->timeline << ".\n";
+      << ". To bring its keys back and keep later writes, restore with:\n  " << point
+      << " --only-missing --prefix " << PrefixArgument(largest->deleted_prefix) << "\n";
+  if (std::ranges::count_if(found, [](const auto& one) { return one.deletions > 0; }) > 1) {
+    err << "To undo several deletions, take the revision before the first, and a prefix that "
+           "covers all.\n";
+  }
+  err << "To roll back and lose all later writes instead, use " << point << ".\n";
+  if (has_several_folders) {
+    err << "Several clusters have had this name; that revision is in " << largest->folder << ".\n";
+  }
 }
 
 cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const ChangesFlags& own) {
@@ -169,13 +203,8 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   ArchiveTime end;
   for (const backup::archive::ArchiveLine& line : contents->lines) end = std::max(end, line.end());
   ExplainSearch(session.err(), *changes, *query, end);
-  const std::vector<FoundRevision>& found = changes->revisions;
-  if (const auto largest = std::ranges::max_element(found, {}, &FoundRevision::deletions);
-      largest != found.end() && largest->deletions > 0 &&
-      contents->lines.front().folder != contents->lines.back().folder) {
-    session.err() << "Several clusters have had this name; that revision is in " << largest->folder
-                  << ".\n";
-  }
+  RecommendRestore(session.err(), changes->revisions,
+                   contents->lines.front().folder != contents->lines.back().folder);
   if (const auto& skipped = changes->skipped)
     return run.Failed(Annotate(*skipped, "the list is incomplete"));
   return shown.code != 0 ? shown : run.Done(backup::snapshot::SuccessReport("", {}));
@@ -199,7 +228,8 @@ cli::Command ChangesCommand(const std::shared_ptr<BackupFlags>& flags) {
       {"names", &own->names, "maximum number of keys to name for each revision (10)"},
   };
   changes.details =
-      "Values are never shown. To undo a change, restore the revision before it.\n\n"
+      "Values are never shown. To undo a deletion and keep later writes, run\n"
+      "`restore-keys --only-missing` with the revision before it.\n\n"
       "  quoratectl backup changes --prefix /config/ --since 2h --store s3://backups/prod\n"
       "  quoratectl backup changes db/orders --deletions --since 2026-12-24T02:00:00Z --store ...";
   changes.run = [flags, own](cli::Session& s) { return ListChanges(s, *flags, *own); };

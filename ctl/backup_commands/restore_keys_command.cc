@@ -1,5 +1,6 @@
 #include <memory>
 #include <ostream>
+#include <tuple>
 #include <utility>
 
 #include "backup/contract/contract.h"
@@ -28,6 +29,7 @@ struct RestoreKeysFlags {
   bool range = false;
   bool base64 = false;
   bool dry_run = false;
+  bool only_missing = false;
   std::int64_t planned_at = 0;
   std::uint64_t names = 50;
 };
@@ -73,13 +75,27 @@ std::string Keys(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " key" : " keys");
 }
 
-std::string DescribeResult(const KeyRestoreResult& result, bool dry_run) {
+std::string ListAffectedKeys(const KeyRestoreResult& result) {
+  using backup::restore::KeyAction;
   std::string text;
-  for (const backup::restore::KeyOutcome& key : result.names)
-    text += backup::restore::ToText(key) + "\n";
-  const std::int64_t all = result.created + result.changed + result.deleted + result.conflicts;
-  const auto named = static_cast<std::int64_t>(result.names.size());
-  if (all > named) text += "... and " + Keys(all - named) + " more\n";
+  for (auto [action, omitted, word] :
+       {std::tuple{KeyAction::kConflict, result.conflicts, "skipped"},
+        std::tuple{KeyAction::kDeleted, result.deleted, "deleted"},
+        std::tuple{KeyAction::kChanged, result.changed, "changed"},
+        std::tuple{KeyAction::kCreated, result.created, "created"}}) {
+    for (const backup::restore::KeyOutcome& key : result.names) {
+      if (key.action != action) continue;
+      text += backup::restore::ToText(key) + "\n";
+      --omitted;
+    }
+    if (omitted > 0) text += "... and " + Keys(omitted) + " more (" + word + ")\n";
+  }
+  return text;
+}
+
+std::string DescribeResult(const KeyRestoreResult& result, const RestoreKeysFlags& own) {
+  const bool dry_run = own.dry_run;
+  std::string text = ListAffectedKeys(result);
   const std::string would = dry_run ? " would be" : "";
   text += Keys(result.created) + would + " created, " + std::to_string(result.changed) +
           " changed, " + std::to_string(result.deleted) + " deleted";
@@ -88,9 +104,14 @@ std::string DescribeResult(const KeyRestoreResult& result, bool dry_run) {
   if (result.leased != 0) text += Keys(result.leased) + " skipped because of their leases\n";
   if (result.conflicts != 0) {
     text += Keys(result.conflicts) + " skipped because of changes after revision " +
-            std::to_string(result.planned_at) + "; run the command again to restore them\n";
+            std::to_string(result.planned_at) +
+            (own.only_missing ? "\n" : "; run the command again to restore them\n");
   }
-  if (dry_run && all != 0) {
+  if (dry_run && result.changed + result.deleted != 0) {
+    text += "Warning: later writes to " + Keys(result.changed + result.deleted) +
+            " would be lost. To keep them, add --only-missing\n";
+  }
+  if (dry_run && result.created + result.changed + result.deleted != 0) {
     text += "To apply exactly this plan, omit --dry-run and add --planned-at=" +
             std::to_string(result.planned_at) + "\n";
   }
@@ -108,6 +129,7 @@ cli::Exit RestoreKeys(cli::Session& session, const BackupFlags& shared,
   options.keys = std::move(spans).value();
   options.planned_at = own.planned_at;
   options.dry_run = own.dry_run;
+  options.only_missing = own.only_missing;
   options.names_max = own.names;
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
@@ -143,7 +165,7 @@ cli::Exit RestoreKeys(cli::Session& session, const BackupFlags& shared,
   if (!result.ok()) {
     return run.Failed(result.error());
   }
-  session.out() << DescribeResult(*result, own.dry_run);
+  session.out() << DescribeResult(*result, own);
   backup::snapshot::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = past->revision();
   return DoneWithReceipt(run, session, store,
@@ -165,6 +187,8 @@ cli::Command RestoreKeysCommand(const std::shared_ptr<BackupFlags>& flags) {
       {backup_contract::kRangeFlag, &own->range,
        "treat the keys as pairs: range start (inclusive) and range end (exclusive)"},
       {backup_contract::kBase64Flag, &own->base64, "the keys are base64-encoded"},
+      {backup_contract::kOnlyMissingFlag, &own->only_missing,
+       "only bring back deleted keys, and keep later writes"},
       {backup_contract::kDryRunFlag, &own->dry_run, "only print what would change"},
       {backup_contract::kPlannedAtFlag, &own->planned_at,
        "skip keys that changed after this revision, as printed by --dry-run"},
@@ -175,15 +199,14 @@ cli::Command RestoreKeysCommand(const std::shared_ptr<BackupFlags>& flags) {
   put.details =
       std::string(kLocation) +
       "\n"
-      "Selected keys that did not exist at the restore point are deleted. The cluster keeps "
-      "serving,\n"
-      "and other keys are not touched. Each transaction changes up to 128 keys and 1 MiB. To "
-      "resume\n"
+      "To undo a deletion, use --only-missing. Without it, later writes to the selected keys are\n"
+      "lost: keys get their old values, and those that did not exist then are deleted.\n"
+      "The cluster keeps serving. Each transaction changes up to 128 keys and 1 MiB. To resume\n"
       "an interrupted run, repeat the command with the same --planned-at.\n"
       "A key with a lease belongs to a running application. It is restored only if that lease "
       "still\n"
       "exists, and a key that has since been attached to another lease is skipped.\n\n"
-      "  quoratectl backup restore-keys latest /config/ --prefix --dry-run --store "
+      "  quoratectl backup restore-keys latest /config/ --prefix --only-missing --store "
       "s3://backups/prod\n"
       "  quoratectl backup restore-keys main /config/ --prefix --time 2026-12-24T02:30:00Z --store "
       "...";

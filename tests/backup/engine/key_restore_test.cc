@@ -27,8 +27,9 @@ class FlakyClient final : public etcdclient::Client {
   Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
                google::protobuf::MessageLite& response,
                const etcdclient::CallOptions& options) override {
-    Status done = client_.Unary(method, request, response, options);
     const bool txn = std::string_view(method.path) == etcdclient::kTxn.path;
+    if (txn && before_transaction) before_transaction();
+    Status done = client_.Unary(method, request, response, options);
     if (!txn || ++transactions != lost) return done;
     return Error{Code::kUnavailable, "connection reset"};
   }
@@ -43,6 +44,7 @@ class FlakyClient final : public etcdclient::Client {
 
   int transactions = 0;
   int lost = 0;
+  std::function<void()> before_transaction;
 
  private:
   etcdclient::Client& client_;
@@ -84,6 +86,13 @@ class KeyRestoreTest : public testing::Test {
                                  "--termination-log=" + scratch_.path() + "/report"});
     return test::RunCommand(words, "", {{"TMPDIR", scratch_.path()}});
   }
+  Result<offline::PastKeys> ReadSavedKeys(const std::vector<offline::KeySpan>& keys) {
+    const std::string location = Backup({"list"}).out;
+    const std::string file =
+        scratch_.path() + "/store/" + location.substr(0, location.find(',')) + "/snapshot.db";
+    EXPECT_EQ(test::RunCommand({"/usr/bin/zstd", "-qd", file + ".zst"}).exit, 0);
+    return offline::PastKeys::Read(disk_, file, keys, nullptr);
+  }
   json Report() const {
     std::ifstream file(scratch_.path() + "/report");
     return json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
@@ -92,6 +101,7 @@ class KeyRestoreTest : public testing::Test {
   static std::unique_ptr<test::EtcdServer> server_;
   static std::unique_ptr<etcdclient::Client> client_;
   test::ScratchDirectory scratch_;
+  io::RealDisk disk_;
 };
 
 std::unique_ptr<test::EtcdServer> KeyRestoreTest::server_;
@@ -137,6 +147,68 @@ TEST_F(KeyRestoreTest, AppliesThePlanAndSkipsKeysThatChangedSince) {
   for (json* report : {&first, &again}) report->erase("revision");
   EXPECT_EQ(first, again);
   EXPECT_EQ(first["conflicts"], 1);
+}
+
+// Undoing a deletion also deleted every key that the application had written since.
+TEST_F(KeyRestoreTest, OnlyMissingKeepsTheWritesBeforeAndAfterThePlan) {
+  const auto keys = {"/o/lost", "/o/rewritten", "/o/late", "/o/consumed"};
+  for (const char* key : keys) Put(key, "old");
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  for (const char* key : keys) Delete(key);
+  Put("/o/rewritten", "new");
+  Put("/o/added", "new");
+  std::vector<std::string> command = {"restore-keys", "latest",         "/o/",
+                                      "--prefix",     "--only-missing", "--dry-run"};
+  EXPECT_THAT(Backup(command).out, StartsWith("+ /o/consumed\n+ /o/late\n+ /o/lost\n3 keys"));
+  command.back() = "--planned-at=" + Report()["keys"]["plannedAt"].dump();
+  Put("/o/consumed", "new");
+  Delete("/o/consumed");
+  Put("/o/late", "new");
+  EXPECT_THAT(Backup(command).out, StartsWith("! /o/consumed\n! /o/late\n+ /o/lost\n"));
+  EXPECT_EQ(Get("/o/lost"), "old");
+  EXPECT_EQ(Get("/o/consumed"), "(none)");
+  for (const char* key : {"/o/rewritten", "/o/added", "/o/late"}) EXPECT_EQ(Get(key), "new");
+
+  Delete("/o/lost");
+  ASSERT_EQ(Backup(command).exit, 0);
+  EXPECT_EQ(Get("/o/lost"), "(none)") << "a repeated run does not restore a key twice";
+}
+
+TEST_F(KeyRestoreTest, OnlyMissingKeepsTheWritesThatRaceWithItsTransactions) {
+  const auto key = [](int i) { return "/race/" + std::to_string(i); };
+  for (int i = 0; i < 40; ++i) Put(key(i), "old");
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  for (int i = 0; i < 40; ++i) Delete(key(i));
+  const restore::KeyRestoreOptions options{.keys = {{"/race/", "/race0"}}, .only_missing = true};
+  const auto past = ReadSavedKeys(options.keys);
+  ASSERT_TRUE(past.ok()) << past.error().message;
+  FlakyClient flaky(*client_);
+  flaky.lost = 7;
+  flaky.before_transaction = [&] {
+    if (flaky.transactions >= 5) return;
+    Put(key(flaky.transactions), "new");  // which this transaction is about to create
+    Put(key(39 - flaky.transactions), "new");
+    Delete(key(39 - flaky.transactions));
+  };
+  const auto result = restore::RestoreKeys(flaky, *past, options);
+  ASSERT_TRUE(result.ok()) << result.error().message;
+  EXPECT_EQ(result->created, 30);
+  EXPECT_EQ(result->conflicts, 10);
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(Get(key(i)) + Get(key(39 - i)), "new(none)") << i;
+  for (int i = 5; i < 35; ++i) EXPECT_EQ(Get(key(i)), "old") << i;
+}
+
+// The list was cut off in key order, so it showed only the keys that would be created.
+TEST_F(KeyRestoreTest, APlanListsItsLossesFirstAndCountsWhatItOmits) {
+  for (const char* key : {"/p/1", "/p/2", "/p/3", "/p/4"}) Put(key, "old");
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  for (const char* key : {"/p/1", "/p/2"}) Delete(key);
+  for (const char* key : {"/p/3", "/p/4", "/p/5"}) Put(key, "new");
+  const auto plan = Backup({"restore-keys", "latest", "/p/", "--prefix", "--dry-run", "--names=2"});
+  EXPECT_THAT(plan.out, StartsWith("- /p/5\n~ /p/3\n... and 1 key more (changed)\n"
+                                   "... and 2 keys more (created)\n"));
+  EXPECT_THAT(plan.out, HasSubstr("Warning: later writes to 3 keys would be lost"));
+  EXPECT_EQ(Report()["keys"]["names"], json::array({"- /p/5", "~ /p/3"}));
 }
 
 TEST_F(KeyRestoreTest, SelectsSingleKeysRangesAndBinaryKeys) {
@@ -196,13 +268,8 @@ TEST_F(KeyRestoreTest, SizeLimitsAndLostResponsesDoNotChangeTheResult) {
   for (int i = 1; i < 60; i += 2) Put("/m/" + std::to_string(i), "new");
   const std::int64_t planned = Put("/m/new", "new");
 
-  const std::string location = Backup({"list"}).out;
-  const std::string file =
-      scratch_.path() + "/store/" + location.substr(0, location.find(',')) + "/snapshot.db";
-  ASSERT_EQ(test::RunCommand({"/usr/bin/zstd", "-qd", file + ".zst"}).exit, 0);
-  io::RealDisk disk;
   const std::vector<offline::KeySpan> keys = {{"/m/", "/m0"}};
-  const auto past = offline::PastKeys::Read(disk, file, keys, nullptr);
+  const auto past = ReadSavedKeys(keys);
   ASSERT_TRUE(past.ok()) << past.error().message;
   ASSERT_EQ(past->keys().size(), 60U);
 

@@ -187,9 +187,18 @@ class ChangesTest(MembersTest):
         listed = self.run_ctl(*search, "--deletions", "--names=1")
         self.assertEqual([line.split(", ")[3:] for line in listed.stdout.splitlines()],
                          [["DELETE", "/config/a"], ["DELETE", "(2 more)"]])
+        self.ctl("put", "/config/later", "kept")
+        recommended = listed.stderr.split("restore with:\n")[1].splitlines()[0].split()
+        self.ctl("backup", "restore-keys", "latest", store, *recommended)
+        self.assertEqual(self.ctl("get", "/config/", "--prefix", "--print-value-only").split(), [SECRET] * 3 + ["kept"])
         advice = listed.stderr.split("use ")[-1].rstrip(".\n").split()
         self.ctl("backup", "put-back", "latest", "/config/", "--prefix", store, *advice)
         self.assertEqual(self.ctl("get", "/config/", "--prefix", "--print-value-only").split(), [SECRET] * 3)
+        for key in "/odd/it's $a", "/odd/it's $b":
+            self.ctl("put", key, SECRET)
+        self.ctl("del", "/odd/", "--prefix")
+        quoted = r"--prefix $'/odd/it\x27s\x20\x24'"
+        eventually(lambda: quoted in self.run_ctl("backup", "changes", store, "--prefix=/odd/").stderr)
         for segment in (self.work / "store").rglob("*"):
             if segment.is_file() and "archive" in str(segment.relative_to(self.work)):
                 segment.write_bytes(segment.read_bytes()[:-4] + b"oops")
