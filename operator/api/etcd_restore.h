@@ -16,4 +16,9 @@ inline constexpr std::string_view kAnnotationTotalLoss = "quorate.dev/total-loss
 // On a PVC that is kept after a restore, beside kAnnotationKeptFor: the name of the EtcdRestore.
 inline constexpr std::string_view kAnnotationKeptForName = "quorate.dev/kept-for-name";
 
+// Whether the restore writes spec.keys into the running cluster.
+inline bool RestoresKeys(const EtcdRestoreSpec& spec) {
+  return spec.mode == RestoreMode::kKeys || spec.mode == RestoreMode::kMissingKeys;
+}
+
 }  // namespace quorate::op::api

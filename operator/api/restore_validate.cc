@@ -41,8 +41,8 @@ std::vector<Violation> Validate(const EtcdRestore& restore) {
              "a restore needs exactly one of source and undo; remove one or add one");
   check.That(spec.mode == RestoreMode::kInPlace || !spec.undo, "spec",
              "undo requires mode InPlace; the other modes need a source");
-  check.That((spec.mode == RestoreMode::kKeys) == !spec.keys.empty(), "spec",
-             "keys and mode Keys require each other; set both or neither");
+  check.That(RestoresKeys(spec) == !spec.keys.empty(), "spec",
+             "keys and mode Keys or MissingKeys require each other; set both or neither");
   for (std::size_t i = 0; i < spec.keys.size(); ++i) {
     CheckSelection(check, spec.keys[i], Check::Item("spec.keys", i));
   }
@@ -57,13 +57,6 @@ std::vector<Violation> Validate(const EtcdRestore& restore) {
     check.That(!source.time || source.revision == 0, "spec.source",
                "source.time and revision are mutually exclusive; remove one");
   }
-  return check.Take();
-}
-
-std::vector<Violation> ValidateChange(const EtcdRestore& before, const EtcdRestore& after) {
-  Check check;
-  check.That(before.spec == after.spec, "spec",
-             "a restore cannot be changed; create a new EtcdRestore");
   return check.Take();
 }
 

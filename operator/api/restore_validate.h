@@ -12,6 +12,4 @@ namespace quorate::op::api {
 
 std::vector<Violation> Validate(const EtcdRestore& restore);
 
-std::vector<Violation> ValidateChange(const EtcdRestore& before, const EtcdRestore& after);
-
 }  // namespace quorate::op::api

@@ -9,6 +9,7 @@
 #include "foundation/base/signature.h"
 #include "foundation/etcdclient/key_range.h"
 #include "operator/api/names.h"
+#include "operator/api/release.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_steps.h"
@@ -28,6 +29,10 @@ constexpr std::size_t kKeyNamesMax = 64;  // as in the CRD
 
 bool IsBeingWritten(const api::EtcdRestore& restore) {
   return restore.status.phase == RestorePhase::kRestoring;
+}
+
+bool OnlyCreatesKeys(const RestoreInput& input) {
+  return input.restore.spec.mode == api::RestoreMode::kMissingKeys;
 }
 
 api::KeysStatus ReadKeys(const backup_plan::JobState& job) {
@@ -55,24 +60,43 @@ api::KeysStatus ReadKeys(const backup_plan::JobState& job) {
   return keys;
 }
 
-std::string CountsOf(const api::KeysStatus& keys) {
-  std::string text = std::to_string(keys.created) + " created, " + std::to_string(keys.changed) +
-                     " changed and " + std::to_string(keys.deleted) + " deleted";
-  if (keys.leased != 0) {
-    text += "; " + std::to_string(keys.leased) + " are skipped because they have leases";
-  }
-  return text;
+std::string NoteOnLeases(const api::KeysStatus& keys) {
+  if (keys.leased == 0) return "";
+  return "; " + std::to_string(keys.leased) + " are skipped because they have leases";
 }
 
+std::string CountsOf(const api::KeysStatus& keys) {
+  return std::to_string(keys.created) + " created, " + std::to_string(keys.changed) +
+         " changed and " + std::to_string(keys.deleted) + " deleted" + NoteOnLeases(keys);
+}
+
+std::string WhyNoKeyChanges(const RestoreInput& input) {
+  const api::KeysStatus& keys = *input.restore.status.keys;
+  if (keys.leased != 0) return "no key was restored" + NoteOnLeases(keys);
+  return OnlyCreatesKeys(input)
+             ? "no key was restored, because the source has no selected key that the cluster lacks"
+             : "the keys already match the backup";
+}
+
+// The loss is not the choice's warning, because `approve --yes` stops at one, also in older
+// scripts.
 api::Choice PlanOfKeys(const RestoreInput& input) {
   const api::KeysStatus& keys = *input.restore.status.keys;
-  std::string text = "Keys of " + DescribeCluster(input) + " will be restored from " +
-                     DescribeSource(input) + ": " + CountsOf(keys) +
-                     ". status.keys.names lists the first of them. The cluster keeps serving.";
+  const bool loses_writes = keys.changed + keys.deleted != 0;
+  std::string text = "No existing key is changed. ";
+  if (loses_writes) {
+    text = "Later writes will be lost: this restore deletes " + std::to_string(keys.deleted) +
+           (keys.deleted == 1 ? " key" : " keys") + " and overwrites " +
+           std::to_string(keys.changed) + ". Mode MissingKeys would keep them. ";
+  }
+  text += "Keys of " + DescribeCluster(input) + " will be restored from " + DescribeSource(input) +
+          ": " + CountsOf(keys) + ". status.keys.names lists " + std::to_string(keys.names.size()) +
+          " of these " + std::to_string(keys.created + keys.changed + keys.deleted) +
+          ". The cluster keeps serving.";
   if (input.source.foreign) text += " The backup belongs to another cluster.";
   api::Choice plan = ChoiceOfSource(input);
   plan.description = text;
-  plan.discarded_revisions = 0;
+  if (!loses_writes) plan.discarded_revisions = 0;
   plan.undoable = !SkipsSafetyBackup(input);
   return plan;
 }
@@ -111,7 +135,7 @@ RestoreDecision CompareKeys(const RestoreInput& input) {
   const auto unapproved = SubmitPlan(planned, PlanOfKeys(planned));
   const api::KeysStatus& keys = *status.keys;
   if (keys.created + keys.changed + keys.deleted == 0) {
-    return SetPhase(planned, RestorePhase::kCompleted, "the keys already match the backup",
+    return SetPhase(planned, RestorePhase::kCompleted, WhyNoKeyChanges(planned),
                     RestoreAction::kDeletePod);
   }
   RestoreDecision next =
@@ -127,7 +151,7 @@ bool IsUnableToStart(const RestoreInput& input) {
   }
   const auto* blocked = std::get_if<backup::JobBlocked>(&input.job);
   if (blocked == nullptr || blocked->cause == backup::JobBlocked::Cause::kTerminating) return false;
-  return std::ranges::any_of(model::HistoryOf(*input.cluster).started, [&](const auto& started) {
+  return std::ranges::any_of(input.history.started, [&](const auto& started) {
     return started.uid == input.restore.meta.uid &&
            input.now - started.time >= model::kRestoreFailsAfter;
   });
@@ -152,8 +176,10 @@ RestoreDecision WriteKeys(const RestoreInput& input) {
   }
   const std::string& backup = input.restore.status.safety_backup;
   if (!backup.empty()) {
-    text +=
-        ". To undo this, create an EtcdRestore with the same keys and source.backupRef " + backup;
+    // A message names no keys, because it is copied to events.
+    text += ". To undo this and all later writes to these keys, run `kubectl quorate -n " +
+            input.restore.meta.namespace_name + " restore " + input.restore.spec.cluster_ref.name +
+            " --backup " + backup + " --prefix PREFIX` with the same prefixes or keys";
   }
   return SetPhase(done, RestorePhase::kCompleted, text, RestoreAction::kDeletePod);
 }
@@ -201,12 +227,18 @@ std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
       contract::Argument(contract::kBase64Flag),
       contract::Argument(contract::kEndpointsFlag, endpoints + model::ServiceUrl(cluster))};
   for (const api::KeySelection& keys : spec.keys) AddRange(keys, command);
+  if (OnlyCreatesKeys(input)) command.push_back(contract::Argument(contract::kOnlyMissingFlag));
   const auto& plan = input.restore.status.keys;
   command.push_back(
       IsBeingWritten(input.restore) && plan
           ? contract::Argument(contract::kPlannedAtFlag, std::to_string(plan->planned_at))
           : contract::Argument(contract::kDryRunFlag));
   return command;
+}
+
+bool NeedsOperatorsImage(const RestoreInput& input) {
+  return OnlyCreatesKeys(input) &&
+         api::ReleaseOf(input.cluster->spec.version) < api::Release{0, 5, 0};
 }
 
 RestoreDecision DecideKeys(const RestoreInput& input) {

@@ -1,5 +1,5 @@
-// DecideKeys: decides for an EtcdRestore of mode Keys, which restores keys into the running
-// cluster.
+// DecideKeys: decides for an EtcdRestore of mode Keys or MissingKeys, which restores keys into the
+// running cluster.
 //
 //   quoratectl backup put-back PATH --range --base64 BEGIN END ... --dry-run
 //   quoratectl backup put-back PATH --range --base64 BEGIN END ... --planned-at=REVISION
@@ -8,6 +8,9 @@
 // safety backup, the second one runs in the pod NAME-put-back. It skips keys that have changed
 // since the plan. A failed pod is created again, and the new run continues where the last one
 // stopped.
+//
+// MissingKeys adds --only-missing. Older CRDs, operators and images reject an unknown mode or flag.
+// They would ignore a new field or variable, and then delete the later writes.
 //
 // Thread: pure functions.
 #pragma once
@@ -19,10 +22,13 @@
 
 namespace quorate::op::controllers::restore {
 
-// REQUIRES: mode Keys; the cluster exists, and the spec is valid.
+// REQUIRES: api::RestoresKeys(); the cluster exists, and the spec is valid.
 RestoreDecision DecideKeys(const RestoreInput& input);
 
 // The command of the current step, without the restore point.
 std::vector<std::string> CommandOfKeys(const RestoreInput& input);
+
+// Whether the quoratectl in the cluster's image is too old for the restore's mode.
+bool NeedsOperatorsImage(const RestoreInput& input);
 
 }  // namespace quorate::op::controllers::restore

@@ -18,8 +18,6 @@ inline EtcdRestore GoodRestore() {
 }
 
 inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
-  EtcdRestore moved = GoodRestore();
-  moved.spec.cluster_ref.name = "b";
   EtcdRestore long_name = GoodRestore();
   long_name.meta.name = std::string(41, 'a');
   EtcdRestore both = GoodRestore();
@@ -53,10 +51,9 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   out.insert(out.end(),
              {Validate(no_keys), Validate(twice), Validate(no_base64), Validate(backwards),
               Validate(short_approval), Validate(short_volume_retention)});
-  out.insert(out.end(),
-             {ValidateChange(GoodRestore(), moved), Validate(long_name), Validate(both),
-              Validate(undo_with_inspect), Validate(two_sources), Validate(path_without_store),
-              Validate(time_and_revision), Validate(newest_and_revision)});
+  out.insert(out.end(), {Validate(long_name), Validate(both), Validate(undo_with_inspect),
+                         Validate(two_sources), Validate(path_without_store),
+                         Validate(time_and_revision), Validate(newest_and_revision)});
 }
 
 }  // namespace quorate::op::api

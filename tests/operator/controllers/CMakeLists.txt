@@ -9,7 +9,9 @@ quorate_test(operator_users SOURCES access_test.cc restored_accounts_test.cc
   LINKS vendor::json LABELS unit)
 quorate_test(operator_tasks SOURCES fleet_test.cc task_steps_test.cc task_test.cc
   USES operated_cluster operator_pki operator_controllers_cluster operator_controllers_fleet LINKS vendor::json LABELS unit sim)
-quorate_test(operator_archive SOURCES archive_test.cc data_source_test.cc fleet_size_test.cc restore_controller_test.cc
+quorate_test(operator_archive SOURCES archive_test.cc data_source_test.cc fleet_size_test.cc
+    manifests_test.cc restore_controller_test.cc
+    restore_keys_test.cc
   USES operator_controllers operator_backup_plan operator_status operator_plan operator_api
     operator_runtime operator_kube sim_kube sim io base operator_controllers_cluster operator_controllers_restore
   LINKS vendor::json LABELS unit)
