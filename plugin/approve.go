@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ type approval struct {
 	target                  object
 	clusterName, annotation string
 	choices                 []choice // never empty
-	keys                    []string // the first keys that a key restore changes
+	keys                    keyChanges
 }
 
 // reference returns a name such as "etcdrestore/monday".
@@ -34,12 +35,17 @@ func (a approval) command(namespace string) string {
 func (a approval) isWaiting() bool { return !a.choices[0].isOffer() }
 
 func (c *cluster) approval(annotation string, choices ...choice) *approval {
-	return &approval{clusters, c.object, c.Metadata.Name, annotation, choices, nil}
+	return &approval{clusters, c.object, c.Metadata.Name, annotation, choices, keyChanges{}}
 }
 
 func clusterApproval(c *cluster) *approval {
 	if len(c.Status.Choices) == 0 {
 		return olderClusterApproval(c)
+	}
+	if undo := c.Status.Choices[0]; c.offersEarlyUndo() {
+		// With a warning, a repeated `approve --yes` does not undo the restore that it has approved.
+		undo.Warning = cmp.Or(undo.Warning, "The restore is still being retried, and the undo cancels it.")
+		return c.approval(approveAnnotation, undo)
 	}
 	return c.approval(approveAnnotation, c.Status.Choices...)
 }
@@ -52,7 +58,7 @@ func restoreApproval(r *restore) *approval {
 	if len(choices) == 0 {
 		return nil
 	}
-	return &approval{restores, r.object, r.Spec.ClusterRef.Name, approveAnnotation, choices, r.Status.Keys.Names}
+	return &approval{restores, r.object, r.Spec.ClusterRef.Name, approveAnnotation, choices, r.Status.Keys}
 }
 
 // findApprovals returns what is waiting in the namespace. name selects a cluster with its restores and tasks, or one
@@ -84,7 +90,7 @@ func findApprovals(ctx context.Context, c *client, name string) ([]approval, err
 	for _, one := range allTasks {
 		if of := one.Spec.ClusterRef.Name; one.Status.Phase == "AwaitingApproval" {
 			plan := choice{ID: of, Action: "Task", Description: one.Status.Plan}
-			all = append(all, approval{tasks, one.object, of, approveAnnotation, []choice{plan}, nil})
+			all = append(all, approval{tasks, one.object, of, approveAnnotation, []choice{plan}, keyChanges{}})
 		}
 	}
 	var selected []approval
@@ -98,23 +104,28 @@ func findApprovals(ctx context.Context, c *client, name string) ([]approval, err
 }
 
 // awaitApprovals gives a cluster that is down the minute in which the operator asks its backup stores for the choices.
+// Just after a loss the status still shows a healthy cluster, so that gets a few seconds too.
 func (s *session) awaitApprovals(ctx context.Context, c *client, name string) (found []approval, err error) {
-	const looksMax = 70
+	const looksToNotice, looksMax = 10, 70
 	for looks := 0; ; looks++ {
 		found, err = findApprovals(ctx, c, name)
 		if err != nil || name == "" || len(found) > 0 {
 			return found, err
 		}
 		// The name may be that of another kind.
-		down, err := get[cluster](ctx, c, clusters, strings.TrimPrefix(name, "etcdcluster/"))
-		if err != nil || !down.Status.Conditions.isTrue("Stalled") {
+		target, err := get[cluster](ctx, c, clusters, strings.TrimPrefix(name, "etcdcluster/"))
+		if err != nil {
 			return nil, ctx.Err()
 		}
-		if looks == looksMax || down.Status.Conditions.isTrue("Available") {
-			return nil, fmt.Errorf("EtcdCluster %s has no choice to approve: %s", down.Metadata.Name, down.Status.Message)
+		state := target.Status.Conditions
+		if looks == looksMax || (looks >= looksToNotice && (state.isTrue("Available") || state.isTrue("Ready"))) {
+			if state.isTrue("Ready") {
+				return nil, nil
+			}
+			return nil, fmt.Errorf("EtcdCluster %s has no choice to approve: %s", target.Metadata.Name, clusterProgress(target))
 		}
 		if looks == 0 {
-			fmt.Fprintln(s.err, "Waiting a minute for choices. "+printable(down.Status.Message))
+			fmt.Fprintln(s.err, "Waiting for choices. Status: "+printable(clusterState(target)))
 		}
 		if !sleep(ctx, pollInterval) {
 			return nil, ctx.Err()
@@ -174,7 +185,7 @@ func approveCommand(s *session) *cobra.Command {
 			chosen, err = chooseBackup(&a, backupName)
 			hint = "to approve it, add --yes"
 		}
-		if len(a.choices) > 1 || err != nil {
+		if len(a.choices) > 1 || err != nil || (a.resource == clusters && chosen.Action != "Update") {
 			writeChoices(s.out, a.choices)
 			fmt.Fprintln(s.out)
 		}
@@ -209,6 +220,8 @@ func (a approval) choose(id string, yes bool, namespace string) (choice, error) 
 		return *named, nil
 	case id != "":
 		return choice{}, fmt.Errorf("%s has no choice %s; an ID changes when its plan does", a.reference(), id)
+	case slices.ContainsFunc(a.choices, func(one choice) bool { return one.Side != "" }):
+		return choice{}, fmt.Errorf("several clusters have writes of their own, so there is no default; run: %s --choice ID", a.command(namespace))
 	case first.isOffer():
 		return choice{}, fmt.Errorf("nothing of %s is waiting for approval; for %s, run: %s", a.clusterName, first.subject(), command)
 	case yes && first.Warning != "":
@@ -227,9 +240,10 @@ func listApprovals(s *session, c *client, all []approval) {
 
 func (s *session) approve(ctx context.Context, c *client, a approval, chosen choice, yes bool, hint string, options waitOptions) error {
 	fmt.Fprintln(s.out, printable(chosen.Description))
-	for _, key := range a.keys {
-		fmt.Fprintln(s.out, "  "+printable(key))
+	if a.resource == clusters && !strings.Contains(chosen.Description, chosen.Path) {
+		fmt.Fprintln(s.out, "Base backup: "+printable(chosen.Path))
 	}
+	writeKeyPlan(s.out, a.keys)
 	if chosen.Warning != "" {
 		fmt.Fprintln(s.out, "Warning: "+printable(chosen.Warning))
 	}
@@ -252,7 +266,7 @@ func (s *session) followApproved(ctx context.Context, c *client, a approval, cho
 		return s.followTask(ctx, c, a.target.Metadata.Name, timeout)
 	case restores:
 		done, err := s.followRestore(ctx, c, a.target.Metadata.Name, chosen.ID, timeout)
-		if err != nil || done.Spec.Mode == "Keys" {
+		if err != nil || done.restoresKeys() {
 			return err
 		}
 		return s.followCluster(ctx, c, a.clusterName, timeout, readiness)
@@ -268,7 +282,7 @@ func (a approval) progressOf(chosen choice, c *cluster) progress {
 	}
 	for _, one := range status.Choices {
 		replaces := one.followsLoss() || (one.Action == "Update" && chosen.Action == "Update")
-		if replaces && findChoice(a.choices, one.ID) == nil {
+		if replaces && !c.offersEarlyUndo() && findChoice(a.choices, one.ID) == nil {
 			return progress{err: fmt.Errorf("the approved plan has changed or failed (%s); to choose again: %s",
 				clusterProgress(c), a.command(c.Metadata.Namespace))}
 		}

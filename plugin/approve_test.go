@@ -23,7 +23,8 @@ func TestApproveTakesTheFirstChoiceUnlessAnotherIsNamed(t *testing.T) {
 		api.run("approve c", 1, "--yes --choice plan-a")
 		api.run("approve c --yes --choice plan-old", 1, "has no choice plan-old")
 		api.then("etcdclusters/c", readyCluster)
-		api.run("approve c --yes "+flags, 0, "plan-a Restore s 154 - 0 no", "plan-b Recover c-1 35 - 119 no")
+		api.run("approve c --yes "+flags, 0, "plan-a Restore s 154 no - writes after revision 154 plan-b",
+			"Recover c-1 35 no - writes after revision 35, at least 119 revisions")
 		api.wrote("etcdclusters/c " + want)
 	}
 }
@@ -57,14 +58,14 @@ func TestApproveEndsWithTheReasonWhyThereIsNoChoice(t *testing.T) {
 
 func TestStatusSaysWhyThereIsNoRecoveryWindow(t *testing.T) {
 	for status, want := range map[string]string{
-		`{}`:                                "needs a base backup",
-		`{backup: {lastSuccessfulName: b}}`: "waiting for the archiver",
-		`{conditions: [{type: BackupKeyMissing, status: "True"}]}`: "key is missing",
-		`{conditions: [{type: BackupHealthy, status: "False"}]}`:   "see the warning",
+		`{}`:                                "unknown until this cluster has a base backup",
+		`{backup: {lastSuccessfulName: b}}`: "unknown; waiting for the archiver",
+		`{conditions: [{type: BackupKeyMissing, status: "True"}]}`: "none; an encryption key is missing",
+		`{conditions: [{type: BackupHealthy, status: "False"}]}`:   "unknown; see the warning",
 	} {
 		api := newFakeAPI(t)
 		api.set("etcdclusters/c", "{spec: {archive: {}}, status: "+status+"}")
-		api.run("status c", 0, "Recovery window: none", want)
+		api.run("status c", 0, "Recovery window: "+want)
 	}
 }
 
@@ -139,4 +140,57 @@ func TestStatusHasTheFactsForADecision(t *testing.T) {
   backup: {restoreSeconds: 75, lastVerifiedTime: &t "2020-01-01T00:00:00Z", archiveCurrent: true,
     firstRecoverableTime: *t, latestRecoverableTime: *t}}`)
 	api.run("status c", 0, "Restore time: 1m15s", "ago) to now", "Warning: BackupKeyMissing: k1 was replaced")
+}
+
+// The only choice after a total loss said DISCARDS 0, and lost 191 writes.
+func TestAChoiceSaysWhenItsLossBeginsAndNamesItsBackup(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", `status: {choices: [{id: plan-a, action: Restore, revision: 11, discardedRevisions: 0,
+  time: "2020-01-01T00:16:59.5Z", path: db/c/u1/b, description: Restore it.}]}`)
+	api.run("approve c", 1, "11 no - writes after 2020-01-01T00:16:59Z (", "y ago) Restore it. Base backup: db/c/u1/b")
+}
+
+func TestApproveWaitsUntilTheOperatorHasNoticedALoss(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", readyCluster)
+	api.run("approve c --yes", 1, "nothing of c is waiting")
+	reads, states := 0, map[int]string{3: "status: {phase: Degraded}", 15: quorumLoss}
+	api.afterRead = func(key string) {
+		if key == "etcdclusters/c" {
+			if reads++; states[reads] != "" {
+				api.set(key, states[reads])
+			}
+		}
+	}
+	api.run("approve c --yes --wait=false", 0)
+	api.wrote("etcdclusters/c approve=plan-a")
+}
+
+func TestTheUndoOfARestoreThatRetriesIsOfferedButNotTakenUnasked(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", quorumLoss)
+	api.then("etcdclusters/c", "status: {message: the bucket is down, choices: [{id: plan-u, action: Undo, discardedRevisions: 0}]}")
+	api.run("approve c --yes --timeout 1ms", 1, "the bucket is down", "and continues")
+	api.run("approve c --yes", 1, "no known write", "--choice plan-u --yes")
+	api.run("status c", 0, "Undo: to cancel the restore: kubectl quorate -n db approve")
+	api.typed = "y\n"
+	api.run("approve c --wait=false", 0, "Approve an undo")
+	api.wrote("etcdclusters/c approve=plan-a", "etcdclusters/c approve=plan-u")
+}
+
+func TestTheStatusLineBeginsWithOneStateWord(t *testing.T) {
+	for _, status := range []string{`message: no volume`, `message: "Repairing: no volume"`,
+		`summary: "Repairing:0/1,Stalled", plan: {reason: no volume}, choices: [{id: a, action: Restore}]`} {
+		api := newFakeAPI(t)
+		api.set("etcdclusters/c", "status: {phase: Repairing, "+status+"}")
+		api.run("status c", 0, "Status: Repairing: no volume")
+	}
+}
+
+func TestNeitherSideOfAForkIsTheDefault(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {choices: [{id: plan-a, action: Restore, side: db/c/u0}, {id: plan-b, action: Restore, side: db/c/u2}]}")
+	api.run("approve c --yes", 1, "db/c/u0", "db/c/u2", "no default")
+	api.run("approve c --yes --choice plan-b --wait=false", 0)
+	api.wrote("etcdclusters/c approve=plan-b")
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -15,10 +16,38 @@ func (c choice) isOffer() bool { return c.Action == "UndoRecovery" }
 // followsLoss is true for the choices of a cluster that is down.
 func (c choice) followsLoss() bool { return !c.isOffer() && c.Action != "Update" }
 
+// offersEarlyUndo is true while a restore in place keeps retrying. Nothing waits for that undo.
+func (c *cluster) offersEarlyUndo() bool {
+	status := c.Status
+	return len(status.Choices) == 1 && status.Choices[0].Action == "Undo" && status.Plan.WaitReason == "" &&
+		!status.Conditions.isTrue("Stalled")
+}
+
+// loss never says 0: the operator can count only the revisions that a member or a store still knows.
+func (c choice) loss(now time.Time) string {
+	var since, count string
+	switch {
+	case c.Action == "Update":
+		return ""
+	case !c.Time.IsZero():
+		since = "writes after " + formatTime(c.Time, now)
+	case c.Revision != 0:
+		since = fmt.Sprintf("writes after revision %d", c.Revision)
+	}
+	if c.DiscardedRevisions != nil && *c.DiscardedRevisions > 0 {
+		count = "at least " + formatCount(*c.DiscardedRevisions, "revision")
+	} else if c.DiscardedRevisions != nil && since == "" {
+		return "no known write"
+	}
+	return cmp.Or(joinNonEmpty(", ", since, count), "unknown")
+}
+
 func (c choice) subject() string {
 	switch c.Action {
 	case "Undo":
 		return "an undo of the last restore"
+	case "Adopt":
+		return "an adoption of the volumes"
 	case "Recover":
 		return "a quorum recovery"
 	case "UndoRecovery":
@@ -39,23 +68,17 @@ func findChoice(all []choice, id string) *choice {
 // writeChoices keeps the operator's order. Choices often share a warning, so warnings are footnotes.
 func writeChoices(out io.Writer, all []choice) {
 	var warnings []string
-	rows := newTable(out, "CHOICE", "ACTION", "FROM", "REVISION", "TIME", "DISCARDS", "UNDOABLE", "WARNING")
+	rows := newTable(out, "CHOICE", "ACTION", "FROM", "REVISION", "UNDOABLE", "WARNING", "LOSES")
 	for _, one := range all {
-		revision, when, discards, undoable, footnote := "", "", "unknown", "no", ""
+		revision, undoable, footnote := "", "no", ""
 		if one.Revision != 0 {
 			revision = strconv.FormatInt(one.Revision, 10)
-		}
-		if !one.Time.IsZero() {
-			when = one.Time.UTC().Format(time.RFC3339)
-		}
-		if one.DiscardedRevisions != nil {
-			discards = strconv.FormatInt(*one.DiscardedRevisions, 10)
 		}
 		if one.Undoable {
 			undoable = "yes"
 		}
 		if one.Action == "Update" {
-			discards, undoable = "", ""
+			undoable = ""
 		}
 		if one.Warning != "" {
 			if !slices.Contains(warnings, one.Warning) {
@@ -63,7 +86,7 @@ func writeChoices(out io.Writer, all []choice) {
 			}
 			footnote = fmt.Sprintf("[%d]", slices.Index(warnings, one.Warning)+1)
 		}
-		rows.row(one.ID, one.Action, joinNonEmpty(", ", one.Member, one.Store), revision, when, discards, undoable, footnote)
+		rows.row(one.ID, one.Action, joinNonEmpty(", ", one.Member, one.Store, one.Side), revision, undoable, footnote, one.loss(time.Now()))
 	}
 	rows.flush()
 	for i, warning := range warnings {

@@ -119,26 +119,28 @@ func list[T any](ctx context.Context, c *client, r resource, selector string) ([
 // create returns the name of the new object. Unknown fields are errors, so that an older CRD cannot drop a setting.
 func (c *client) create(ctx context.Context, r resource, manifest map[string]any) (string, error) {
 	inheritMetadata(ctx, c, manifest)
-	return post(ctx, c.request("POST", r), manifest)
-}
-
-// checkCreate returns the error that create would return.
-func (c *client) checkCreate(ctx context.Context, r resource, manifest map[string]any) error {
-	_, err := post(ctx, c.request("POST", r).Param("dryRun", "All"), manifest)
-	return err
-}
-
-func post(ctx context.Context, request *rest.Request, manifest map[string]any) (string, error) {
-	body, err := json.Marshal(manifest)
-	if err != nil {
-		return "", err
-	}
-	created, err := decode[object](ctx, request.Param("fieldValidation", "Strict").
-		SetHeader("Content-Type", "application/json").Body(body))
+	created, err := post[object](ctx, c.request("POST", r), manifest)
 	if err != nil {
 		return "", err
 	}
 	return created.Metadata.Name, nil
+}
+
+// checkCreate returns the error that create would return, or else the spec with its defaults.
+func (c *client) checkCreate(ctx context.Context, r resource, manifest map[string]any) (map[string]any, error) {
+	accepted, err := post[struct{ Spec map[string]any }](ctx, c.request("POST", r).Param("dryRun", "All"), manifest)
+	if err != nil {
+		return nil, err
+	}
+	return accepted.Spec, nil
+}
+
+func post[T any](ctx context.Context, request *rest.Request, manifest map[string]any) (*T, error) {
+	body, err := json.Marshal(manifest)
+	if err != nil {
+		return nil, err
+	}
+	return decode[T](ctx, request.Param("fieldValidation", "Strict").SetHeader("Content-Type", "application/json").Body(body))
 }
 
 // annotate sets annotations, and removes those whose value is nil. It fails if the object has been replaced by another.

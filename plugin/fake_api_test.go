@@ -30,6 +30,8 @@ type fakeAPI struct {
 	logs       map[string]string         // by POD/CONTAINER
 	failures   map[string]int            // the HTTP status for a key
 	query      string
+	defaults   string   // that a dry run adds to a spec
+	rejection  string   // the Status with which a POST fails
 	writes     []string // the created objects and the approvals
 	reactions  []func() // one for each write
 	afterRead  func(key string)
@@ -117,6 +119,9 @@ func (api *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(key, "/log"):
 		fmt.Fprint(w, api.logs[strings.Split(key, "/")[1]+"/"+r.URL.Query().Get("container")])
 		return
+	case r.Method == "POST" && api.rejection != "":
+		w.WriteHeader(http.StatusUnprocessableEntity)
+		_ = yaml.Unmarshal([]byte(api.rejection), &reply)
 	case r.Method == "POST":
 		if reply = body.Object; body.GetName() == "" {
 			body.SetName(body.GetGenerateName() + "x")
@@ -124,6 +129,8 @@ func (api *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if !r.URL.Query().Has("dryRun") {
 			api.objects[key+"/"+body.GetName()] = reply
 			api.record(key + "/" + body.GetName())
+		} else if spec := specOf(&body); api.defaults != "" {
+			_ = yaml.Unmarshal([]byte(api.defaults), &spec)
 		}
 	case r.Method == "PATCH":
 		annotations := body.GetAnnotations()

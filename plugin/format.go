@@ -65,6 +65,13 @@ func formatTime(t, now time.Time) string {
 	return t.UTC().Format(time.RFC3339) + " (" + distance + ")"
 }
 
+func formatCount(count int64, noun string) string {
+	if count == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", count, noun)
+}
+
 func joinNonEmpty(separator string, parts ...string) string {
 	var kept []string
 	for _, part := range parts {

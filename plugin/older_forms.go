@@ -22,6 +22,8 @@ const (
 
 var errOlderOperator = errors.New("this needs operator 0.4.0 or later; upgrade it, or use the plugin of its release")
 
+var errNoMissingKeys = errors.New("--only-missing needs the operator and the CRDs of 0.5.0 or later")
+
 // An operator before 0.4.0 answers every query with the catalog.
 func checkQueryWasUnderstood(answer storeAnswer) error {
 	for line := range bytes.Lines(answer.log) {

@@ -115,10 +115,20 @@ func (s *session) repeat(ctx context.Context, interval time.Duration, render fun
 
 // clusterProgress leaves out the part of the message that repeats the choices.
 func clusterProgress(c *cluster) string {
-	if status := c.Status; len(status.Choices) > 0 && status.Choices[0].followsLoss() {
-		return joinNonEmpty(": ", status.Summary, status.Plan.Reason)
+	status := c.Status
+	if len(status.Choices) > 0 && status.Choices[0].followsLoss() && !c.offersEarlyUndo() {
+		return joinNonEmpty(": ", cmp.Or(status.Phase, status.Summary), status.Plan.Reason)
 	}
-	return cmp.Or(c.Status.Message, c.Status.Summary)
+	return cmp.Or(status.Message, status.Summary)
+}
+
+// clusterState always begins with the phase.
+func clusterState(c *cluster) string {
+	text := clusterProgress(c)
+	if strings.HasPrefix(text, c.Status.Phase) {
+		return text
+	}
+	return joinNonEmpty(": ", c.Status.Phase, text)
 }
 
 // readiness leaves out the message of a Ready cluster, which is about other work, such as an update that waits.
@@ -189,11 +199,16 @@ func restoreProgress(r *restore) string {
 // followRestore waits until the restore has completed or, if no plan is approved yet, until it has one.
 func (s *session) followRestore(ctx context.Context, c *client, name, approvedID string, timeout time.Duration) (*restore, error) {
 	var found *restore
+	looks := 0
 	err := s.follow(ctx, timeout, "EtcdRestore "+name, func() (_ progress, err error) {
 		if found, err = get[restore](ctx, c, restores, name); err != nil {
 			return progress{}, err
 		}
+		looks++
 		switch status, waiting := found.Status, restoreApproval(found); {
+		case found.Spec.Mode == "MissingKeys" && status.ObservedGeneration < 0 && looks > queryStartLooks:
+			// An older operator cannot parse this mode, so it never writes a status.
+			return progress{err: fmt.Errorf("the operator has not started EtcdRestore %s; check that it runs. %w", name, errNoMissingKeys)}, nil
 		case status.Phase == "Failed":
 			return progress{err: fmt.Errorf("EtcdRestore %s failed: %s", name, status.Message)}, nil
 		case found.reason() == "Blocked":

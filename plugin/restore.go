@@ -11,14 +11,15 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 )
 
 type restoreOptions struct {
 	sourceOptions
-	into, file, inspect                 string
-	keys, prefixes                      []string
-	undo, skipSafetyBackup, yes, dryRun bool
+	into, file, inspect                              string
+	keys, prefixes                                   []string
+	undo, onlyMissing, skipSafetyBackup, yes, dryRun bool
 	waitOptions
 }
 
@@ -32,7 +33,7 @@ func restoreCommand(s *session) *cobra.Command {
 		Long: "If the cluster exists, it is restored in place after you have approved the plan.\n" +
 			"If it does not exist, it is created from the manifests and the newest data in the store, including the archive.",
 		Example: `  kubectl quorate restore orders --time 2026-12-21T09:14:00Z
-  kubectl quorate restore orders --revision 233 --prefix /config/
+  kubectl quorate restore orders --revision 233 --only-missing --prefix /config/
   kubectl quorate restore orders --backup orders-monday --inspect monday
   kubectl quorate restore orders --into orders-copy
   kubectl quorate restore orders                       # in a new Kubernetes
@@ -51,6 +52,9 @@ func restoreCommand(s *session) *cobra.Command {
 		}
 		if o.timeline != "" && !o.isExact() {
 			return errors.New("--timeline needs --revision or --time")
+		}
+		if o.onlyMissing && !o.selectsKeys() {
+			return errors.New(`--only-missing needs --prefix or --key; --prefix "" selects all keys`)
 		}
 		if cmd.Flags().Changed("inspect") && o.inspect == "" {
 			return errors.New("--inspect needs a name for the read-only cluster")
@@ -80,6 +84,7 @@ func (o *restoreOptions) bindFlags(s *session, cmd *cobra.Command) {
 	flags.StringVar(&o.path, "path", "", "A backup or folder in the store (default: NAMESPACE/CLUSTER)")
 	flags.StringArrayVar(&o.keys, "key", nil, "Restore only this key, without downtime; can be repeated")
 	flags.StringArrayVar(&o.prefixes, "prefix", nil, "Restore only the keys with this prefix, without downtime; can be repeated")
+	flags.BoolVar(&o.onlyMissing, "only-missing", false, "With --prefix or --key: only bring back deleted keys, and keep later writes")
 	flags.StringVar(&o.inspect, "inspect", "", "Create a temporary read-only cluster with this name, and leave CLUSTER as it is")
 	flags.StringVar(&o.into, "into", "", "Create a cluster with this name, and leave CLUSTER as it is")
 	flags.StringVarP(&o.file, "filename", "f", "", "The manifest of the cluster to create, or - for standard input")
@@ -111,6 +116,9 @@ func restoreManifest(name string, source map[string]any, o restoreOptions) map[s
 			keys = append(keys, keySelection("prefix", prefix))
 		}
 		spec["mode"], spec["keys"] = "Keys", keys
+		if o.onlyMissing {
+			spec["mode"] = "MissingKeys"
+		}
 	}
 	if o.inspect != "" {
 		spec["mode"] = "Inspect"
@@ -149,6 +157,9 @@ func (s *session) restoreExisting(ctx context.Context, c *client, target *cluste
 		return s.printManifest(manifest)
 	}
 	created, err := c.create(ctx, restores, manifest)
+	if cause, _ := apierrors.StatusCause(err, metav1.CauseTypeFieldValueNotSupported); o.onlyMissing && cause.Field == "spec.mode" {
+		return errNoMissingKeys
+	}
 	if err != nil {
 		return err
 	}

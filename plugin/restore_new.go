@@ -44,6 +44,9 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	if err != nil {
 		return err
 	}
+	if found := source.newest; found != nil && found.Folder != "" && source.folder != c.namespace+"/"+name {
+		source.fields["path"] = found.Folder // or the operator would prefer an earlier copy that had the new name
+	}
 	plan := &rebuild{cluster: manifest}
 	if manifest == nil {
 		if plan, err = s.planRebuild(ctx, c, name, source, o); err != nil {
@@ -60,6 +63,10 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	if err := setBootstrap(plan.cluster, source); err != nil {
 		return err
 	}
+	if existing == nil && source.archivedAt != "" {
+		plan.note("Warning: %s was still being archived at %s. If that cluster is running, this creates a second one; "+
+			"the manual says how to rehearse a recovery safely.", source.folder, formatStoredTime(source.archivedAt))
+	}
 	if err := s.review(ctx, c, plan, source, o); err != nil || o.dryRun {
 		return err
 	}
@@ -73,18 +80,29 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 		return err
 	}
 	fmt.Fprintf(s.out, "etcdcluster/%s created from %s\n", name, printable(source.description))
-	if enabled, _, _ := unstructured.NestedBool(plan.cluster.Object, "spec", "auth", "enabled"); !enabled && !plan.isStored {
+	enabled, _, _ := unstructured.NestedBool(plan.cluster.Object, "spec", "auth", "enabled")
+	mayHaveHadAuth := existing == nil || existing.needsLogin() || !isInFolder(source.folder, c.namespace+"/"+from)
+	if !enabled && !plan.isStored && mayHaveHadAuth {
 		fmt.Fprintf(s.err, "Users and the authentication setting are those of the last full backup. If the cluster had "+
 			"authentication, run:\n  %s\n", enableAuthCommand(c.namespace, name))
 	}
 	if !o.wait {
 		return nil
 	}
-	return s.followCluster(ctx, c, name, o.timeout, readiness)
+	return s.followCluster(ctx, c, name, o.timeout, awaitNewCluster)
+}
+
+// awaitNewCluster ends the wait if the operator has found other data, or cannot read the source.
+func awaitNewCluster(c *cluster) progress {
+	if choices := c.Status.Choices; len(choices) > 0 && choices[0].followsLoss() {
+		return progress{err: fmt.Errorf("EtcdCluster %s needs a decision (%s); to choose: %s", c.Metadata.Name, clusterProgress(c),
+			clusterApproval(c).command(c.Metadata.Namespace))}
+	}
+	return readiness(c)
 }
 
 // readManifests takes the newest manifests even for an earlier state, so that a deleted user does not come back.
-func (s *session) readManifests(ctx context.Context, c *client, source restoreSource, timeout time.Duration) ([]map[string]any, error) {
+func (s *session) readManifests(ctx context.Context, c *client, source restoreSource, timeout time.Duration) (*resolution, error) {
 	if source.folder == "" {
 		return nil, nil
 	}
@@ -101,21 +119,27 @@ func (s *session) readManifests(ctx context.Context, c *client, source restoreSo
 	if found.ManifestsProblem != "" {
 		return nil, errors.New(found.ManifestsProblem)
 	}
-	return found.Manifests.Items, nil
+	return found, nil
 }
 
 // planRebuild takes the manifests that are stored beside the source, or else the defaults.
 func (s *session) planRebuild(ctx context.Context, c *client, name string, source restoreSource, o restoreOptions) (*rebuild, error) {
 	note := "The cluster gets the defaults, because there is no terminal to ask on. To use the stored manifests, add --yes."
 	if s.usesStoredManifests(o) {
-		items, err := s.readManifests(ctx, c, source, o.timeout)
+		found, err := s.readManifests(ctx, c, source, o.timeout)
 		if err != nil && !errors.Is(err, errOlderOperator) {
 			return nil, fmt.Errorf("read the stored manifests: %w; to use your own, add -f", err)
 		}
-		if stored := moveManifests(items, name); stored != nil {
+		if found == nil {
+			found = &resolution{}
+		}
+		if stored := moveManifests(found.Manifests.Items, name); stored != nil {
+			stored.note("These settings were stored at %s. Later changes, such as a raised quota, are not included.",
+				cmp.Or(formatStoredTime(found.ManifestsTime), "an unknown time"))
 			return stored, stored.fitInto(ctx, c, source.storeName)
 		}
-		note = "The store has no manifests for this backup, so the cluster gets the defaults. To use your own, add -f."
+		note = "The store has no manifests for this backup, so the cluster gets the defaults: no archive, backup schedule, " +
+			"EtcdUser or EtcdRole. To use your own manifest, add -f."
 	}
 	var whole catalog
 	if o.backupName == "" {
@@ -130,36 +154,7 @@ func (s *session) planRebuild(ctx context.Context, c *client, name string, sourc
 	for _, one := range whole.below(cmp.Or(source.folder, o.path)).Backups {
 		source.sizeBytes = max(source.sizeBytes, one.SizeBytes)
 	}
-	return &rebuild{cluster: defaultCluster(cmp.Or(whole.version, version), source.sizeBytes), notes: []string{note}}, nil
-}
-
-// review asks about manifests that come from the store, once the API server has accepted all of them.
-func (s *session) review(ctx context.Context, c *client, plan *rebuild, source restoreSource, o restoreOptions) error {
-	for i, one := range plan.objects() {
-		one.SetNamespace(c.namespace)
-		if !plan.isStored && !o.dryRun {
-			continue
-		}
-		if i > 0 {
-			fmt.Fprintln(s.out, "---")
-		}
-		if err := s.printManifest(one.Object); err != nil {
-			return err
-		}
-	}
-	for _, note := range plan.notes {
-		fmt.Fprintln(s.err, printable(note))
-	}
-	if !plan.isStored || o.dryRun {
-		return nil
-	}
-	const hint = "nothing was created. To edit the manifests first, save the output of --dry-run"
-	for _, one := range plan.objects() {
-		if err := c.checkCreate(ctx, storedKinds[one.GetKind()], one.Object); err != nil {
-			return fmt.Errorf("%w; %s", err, hint)
-		}
-	}
-	return s.confirm(ctx, o.yes, "Create these objects, with the data of "+printable(source.description)+"?", hint)
+	return &rebuild{cluster: defaultCluster(cmp.Or(whole.version, version), source.sizeBytes), isDefault: true, notes: []string{note}}, nil
 }
 
 func enableAuthCommand(namespace, name string) string {

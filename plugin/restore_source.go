@@ -41,6 +41,7 @@ type restoreSource struct {
 	fields            map[string]any
 	description       string
 	storeName, folder string
+	archivedAt        string      // empty unless an archiver has just written to the folder
 	sizeBytes         int64       // 0 if it is not known
 	newest            *resolution // of the folder, if the store was asked for it
 }
@@ -48,18 +49,27 @@ type restoreSource struct {
 // resolution is the output of `quoratectl backup resolve`; see backup/contract/resolution.h.
 type resolution struct {
 	Points []struct {
-		Location, Timeline, Time string
-		Revision                 int64
-		Abandoned                bool
+		Location, Side, Timeline, Time string
+		Revision                       int64
+		Abandoned                      bool
 	}
-	NewestRevision   int64
-	Obstacle         *struct{ Reason, Message string }
-	Manifests        struct{ Items []map[string]any }
-	ManifestsProblem string
+	NewestRevision                  int64
+	Folder, ArchivedAt              string
+	Obstacle                        *struct{ Reason, Message string }
+	Manifests                       struct{ Items []map[string]any }
+	ManifestsProblem, ManifestsTime string
 }
 
 func (r *resolution) hasNoBackups() bool {
 	return len(r.Points) == 0 && r.NewestRevision == 0 && (r.Obstacle == nil || r.Obstacle.Reason == "BackupNotFound")
+}
+
+// formatStoredTime adds the age to a time from the store.
+func formatStoredTime(text string) string {
+	if parsed, err := time.Parse(time.RFC3339, text); err == nil {
+		return formatTime(parsed, time.Now())
+	}
+	return text
 }
 
 // refusal lets the user choose, so that older data is never restored in place of the newest.
@@ -75,7 +85,11 @@ func (r *resolution) refusal(of *store) error {
 		text += "\nTo restore one of these states, add:"
 	}
 	for _, one := range r.Points {
-		text += fmt.Sprintf("\n  --path %s --revision %d --timeline %s   # %s", one.Location, one.Revision, one.Timeline, one.Time)
+		flags := fmt.Sprintf("--path %s --revision %d --timeline %s", one.Location, one.Revision, one.Timeline)
+		if one.Side != "" { // of a fork; the folder selects that side's manifests too
+			flags = "--path " + one.Side
+		}
+		text += fmt.Sprintf("\n  %s   # has its writes up to %s", flags, formatStoredTime(one.Time))
 		if one.Abandoned {
 			text += ", discarded by a later restore or recovery"
 		}
@@ -136,6 +150,12 @@ func (s *session) findSource(ctx context.Context, c *client, name string, existi
 	}
 	for _, folder := range folders {
 		found, err := s.resolve(ctx, c, from, folder, o.target(), o.timeout)
+		if err == nil && existing != nil && existing.Spec.Archive != nil && o.mayBeUnarchived(found) {
+			if !s.awaitUpload(ctx, existing) {
+				return source, ctx.Err()
+			}
+			found, err = s.resolve(ctx, c, from, folder, o.target(), o.timeout)
+		}
 		if err != nil {
 			return source, err
 		}
@@ -148,6 +168,23 @@ func (s *session) findSource(ctx context.Context, c *client, name string, existi
 	return source, cmp.Or(err, noSourceIn(whole, source.storeName, source.folder))
 }
 
+// mayBeUnarchived is true if the archiver's next upload may bring the target, as it does just after an accident.
+func (o sourceOptions) mayBeUnarchived(found *resolution) bool {
+	if found.hasNoBackups() || found.Obstacle == nil || found.Obstacle.Reason != "BackupNotFound" {
+		return false
+	}
+	when, err := time.Parse(time.RFC3339, o.time)
+	return o.revision > found.NewestRevision || (err == nil && time.Since(when).Abs() < 2*time.Minute)
+}
+
+// awaitUpload returns false if it was interrupted.
+func (s *session) awaitUpload(ctx context.Context, of *cluster) bool {
+	interval, _ := time.ParseDuration(of.Spec.Archive.Interval)
+	wait := min(interval, time.Minute) + 2*pollInterval
+	fmt.Fprintf(s.err, "That point is not archived yet. Waiting %s for the next upload.\n", wait)
+	return sleep(ctx, wait)
+}
+
 func folderAbove(location string) string {
 	folder, _ := path.Split(location)
 	return strings.TrimSuffix(folder, "/")
@@ -158,7 +195,8 @@ func (source *restoreSource) accept(found *resolution, from *store, isExact bool
 		return found.refusal(from)
 	}
 	point := found.Points[0]
-	source.description = fmt.Sprintf("%s, revision %d at %s", source.folder, point.Revision, point.Time)
+	source.archivedAt = found.ArchivedAt
+	source.description = fmt.Sprintf("%s, revision %d at %s", source.folder, point.Revision, formatStoredTime(point.Time))
 	source.fields["path"] = source.folder
 	if isExact {
 		source.fields["timeline"] = point.Timeline

@@ -25,7 +25,7 @@ func TestAClusterIsRebuiltFromTheStoreAfterItsManifestsAreShown(t *testing.T) {
 	api.answer(resolveC, onePoint+storedList)
 	api.run("restore c --dry-run", 0, "kind: EtcdUser", "--- ", "kind: EtcdCluster", "quorate.dev/accounts: eve", "namespace: db")
 	api.typed = "n\n"
-	api.run("restore c", 1, "kind: EtcdCluster", "env TOKEN", "Pod p is ignored", "Secret word is missing", "Secret c-ca is missing", "revision 20", "[y/N]")
+	api.run("restore c", 1, "EtcdUser shop", "EtcdCluster c", "replicas: 5", "env TOKEN", "Pod p is ignored", "Secret word is missing", "Secret c-ca is missing", "revision 20", "[y/N]")
 	api.wrote()
 	api.set("etcdroles/c-shop", "{}")
 	api.set("secrets/word", "{}")
@@ -123,4 +123,87 @@ func TestRestoresOfAnExistingCluster(t *testing.T) {
 	api.then("etcdrestores/look", "status: {phase: Completed}")
 	api.run("restore c --backup b --newest --inspect look", 0)
 	api.hasSpec("etcdrestores/look", "{clusterRef: {name: c}, source: {backupRef: {name: b}, newest: true}, mode: Inspect}")
+}
+
+func TestAReviewHasTheAgeOfTheManifestsAndAllButTheDefaults(t *testing.T) {
+	api := newFakeAPI(t)
+	api.defaults, api.typed = "{replicas: 3, tls: {mode: SelfSigned}, storage: {size: 8Gi, class: usual}}", "n\n"
+	api.answer(resolveC, onePoint+`manifestsTime: "2020-01-01T00:00:00.000Z"
+archivedAt: "2020-01-02T00:00:00.000Z"
+manifests: {items: [{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: c, labels: {a: b}}, spec: {version: 0.5.0,
+  replicas: 3, tls: {mode: SelfSigned}, storage: {size: 20Gi, class: usual}, pod: {args: ["a\nb", 10000000]}}}]}`)
+	api.run("restore c", 1,
+		`EtcdCluster c metadata.labels: {a: b} pod: {args: ["a\nb", 10000000]} replicas: 3 storage: {size: 20Gi} version: 0.5.0 These`,
+		"stored at 2020-01-01T00:00:00Z (", "ago)", "still being archived at 2020-01-02", "[y/N]")
+	api.wrote()
+}
+
+func TestTheDefaultsAreNotUsedWithoutAsking(t *testing.T) {
+	api := newFakeAPI(t)
+	api.answer(resolveC, onePoint)
+	api.answer("", "backups: []")
+	api.typed = "n\n"
+	api.run("restore c", 1, "no archive", "with the default settings", "[y/N]", "nothing was created")
+	api.wrote()
+}
+
+func TestBothSidesOfAForkAreOffered(t *testing.T) {
+	api := newFakeAPI(t)
+	api.answer(resolveC, "{points: [{side: db/c/u0, time: noon}, {side: db/c/u2, time: night}], obstacle: {reason: AmbiguousSource}}")
+	api.run("restore c --yes", 1, "--path db/c/u0 #", "noon", "--path db/c/u2 #", "night")
+	api.wrote()
+	api.answer("resolve db/c/u0 --write-out=json", onePoint+storedList)
+	api.run("restore c --path db/c/u0 --yes --wait=false", 0, "created from db/c/u0")
+}
+
+func TestACopyGetsTheFolderThatWasShownAndNoAdviceThatDoesNotApply(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "spec: {replicas: 1}")
+	api.answer(resolveC, onePoint+"folder: db/c/u1")
+	api.then("etcdclusters/d", "status: {choices: [{id: plan-a, action: Adopt}]}")
+	if out := api.run("restore c --into d", 1, "needs a decision", "approve etcdcluster/d"); strings.Contains(out, "authentication") {
+		t.Error(out)
+	}
+	api.hasSpec("etcdclusters/d", "{replicas: 1, bootstrap: {restore: {storeRef: {name: s}, path: db/c/u1, newest: true}}}")
+	api.run("restore c --into e --path old/x.db --wait=false", 0, "If the cluster had authentication")
+}
+
+func TestARevisionThatIsNotArchivedYetIsAwaited(t *testing.T) {
+	const query = "resolve db/c/u1 --write-out=json --revision=20"
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "spec: {archive: {storeRef: {name: s}, interval: 1ms}}")
+	api.answer(query, "{newestRevision: 18, obstacle: {reason: BackupNotFound, message: does not reach}}")
+	api.run("restore c --revision 20", 1, "not archived yet", "does not reach")
+	looks := 0
+	api.afterRead = func(key string) {
+		if key == "pods" {
+			if looks++; looks == 2 {
+				api.answer(query, onePoint)
+			}
+		}
+	}
+	api.run("restore c --revision 20 --wait=false", 0, "not archived yet", "created")
+}
+
+func TestOnlyMissingNeverFallsBackToAReset(t *testing.T) {
+	const command = "restore c --backup b --yes --only-missing"
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", readyCluster)
+	api.set("etcdbackups/b", "{}")
+	api.run(command, 1, "needs --prefix or --key")
+	api.then("etcdrestores/c-restore-x", "status: {observedGeneration: -1, phase: Pending}")
+	api.run(command+" --prefix /a/", 1, "has not started", "0.5.0 or later")
+	api.hasSpec("etcdrestores/c-restore-x", "{clusterRef: {name: c}, source: {backupRef: {name: b}}, mode: MissingKeys, keys: [{prefix: /a/}]}")
+	api.rejection = `{apiVersion: v1, kind: Status, status: Failure, reason: Invalid, code: 422,
+  details: {causes: [{reason: FieldValueNotSupported, field: spec.mode}]}}`
+	api.run(command+" --prefix /a/", 1, "CRDs of 0.5.0")
+	api.wrote("etcdrestores/c-restore-x")
+}
+
+// The plan listed 50 keys to create, and none of the 57 that it deleted.
+func TestAKeyPlanListsItsLossesFirst(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdrestores/r", "status: {choices: [{id: k}], keys: {created: 199, changed: 1, deleted: 57, names: [+ /a, ~ /b]}}")
+	api.run("approve r --yes --wait=false", 0,
+		"- (not listed: 57 keys to delete) ~ /b + /a + (not listed: 198 keys to create) Warning: later writes to 58 keys", "--only-missing")
 }

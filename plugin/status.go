@@ -108,7 +108,7 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 	if status.ObservedGeneration != c.Metadata.Generation {
 		line("Note", "the operator has not seen the current spec yet")
 	}
-	line("Status", clusterProgress(c))
+	line("Status", clusterState(c))
 	line("Members", joinNonEmpty(", leader ", suffix(status.Ready, " ready"), status.Leader))
 	line("Version", suffix(status.CurrentVersion, " ("+c.Spec.Server+")"))
 	line("Endpoint", joinNonEmpty(", Secret ", status.Endpoints.Client, status.Endpoints.SecretName))
@@ -116,7 +116,9 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 		line("Operation", describeOperation(operation, now))
 	}
 	for _, one := range pending {
-		if one.isWaiting() {
+		if one.resource == clusters && c.offersEarlyUndo() {
+			line("Undo", "to cancel the restore: "+one.command(c.Metadata.Namespace))
+		} else if one.isWaiting() {
 			line("Approval", fmt.Sprintf("%s is waiting: %s", one.choices[0].subject(), one.command(c.Metadata.Namespace)))
 		}
 	}
@@ -182,9 +184,11 @@ func describeLastBackup(b clusterBackups, now time.Time) string {
 
 func describeRecoveryWindow(c *cluster, now time.Time) string {
 	b := c.Status.Backup
+	// The store may be able to restore more than the status knows, from the backup of an earlier cluster or timeline.
+	hint := fmt.Sprintf(". To ask the store: kubectl quorate -n %s backups %s", c.Metadata.Namespace, c.Metadata.Name)
 	switch {
 	case !b.FirstRecoverableTime.IsZero() && b.ArchiveCurrent: // the end in the status is refreshed only now and then
-		return formatTime(b.FirstRecoverableTime, now) + " to now"
+		return formatTime(b.FirstRecoverableTime, now) + " to now, as of the last minute"
 	case !b.FirstRecoverableTime.IsZero() && !b.LatestRecoverableTime.IsZero():
 		return formatTime(b.FirstRecoverableTime, now) + " to " + formatTime(b.LatestRecoverableTime, now)
 	case c.Spec.Archive == nil:
@@ -192,11 +196,11 @@ func describeRecoveryWindow(c *cluster, now time.Time) string {
 	case c.Status.Conditions.isTrue("BackupKeyMissing"):
 		return "none; an encryption key is missing"
 	case meta.IsStatusConditionFalse(c.Status.Conditions, "BackupHealthy"):
-		return "none; see the warning about backups"
+		return "unknown; see the warning about backups" + hint
 	case b.LastSuccessfulName == "":
-		return "none yet; the archive needs a base backup"
+		return "unknown until this cluster has a base backup" + hint
 	}
-	return "none yet; waiting for the archiver to report one"
+	return "unknown; waiting for the archiver to report one" + hint
 }
 
 func describeCertificates(c *cluster, now time.Time) string {

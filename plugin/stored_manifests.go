@@ -21,6 +21,7 @@ type rebuild struct {
 	cluster    *unstructured.Unstructured
 	dependents []*unstructured.Unstructured
 	isStored   bool // the objects come from the store
+	isDefault  bool // there are no manifests
 	notes      []string
 }
 

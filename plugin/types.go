@@ -43,11 +43,11 @@ type clusterBackups struct {
 
 // choice is one thing that the operator offers to do. It lists them with the least loss first.
 type choice struct {
-	ID, Action, Description, Warning, Member, Store string
-	Revision                                        int64
-	Time                                            time.Time
-	DiscardedRevisions                              *int64 // nil if it is unknown
-	Undoable                                        bool
+	ID, Action, Description, Warning, Member, Store, Path, Side string
+	Revision                                                    int64
+	Time                                                        time.Time
+	DiscardedRevisions                                          *int64 // nil if it is unknown
+	Undoable                                                    bool
 }
 
 type cluster struct {
@@ -56,20 +56,23 @@ type cluster struct {
 		Server, Version string
 		TLS             struct{ Mode string }
 		Auth            struct{ Enabled, UseRootPassword bool }
-		Archive         *struct{ StoreRef reference }
+		Archive         *struct {
+			StoreRef reference
+			Interval string
+		}
 	}
 	Status struct {
-		ObservedGeneration                                         int64
-		ClusterID, Summary, Message, Ready, Leader, CurrentVersion string
-		Operation                                                  *clusterOperation
-		Plan                                                       struct{ Reason, WaitReason string }
-		Choices                                                    []choice
-		Members                                                    []clusterMember
-		Endpoints                                                  struct{ Client, SecretName string }
-		Certificates                                               struct{ Expires, CAExpires time.Time }
-		Backup                                                     clusterBackups
-		Update                                                     struct{ AwaitedApproval string }
-		Conditions                                                 conditions
+		ObservedGeneration                                                int64
+		ClusterID, Phase, Summary, Message, Ready, Leader, CurrentVersion string
+		Operation                                                         *clusterOperation
+		Plan                                                              struct{ Reason, WaitReason string }
+		Choices                                                           []choice
+		Members                                                           []clusterMember
+		Endpoints                                                         struct{ Client, SecretName string }
+		Certificates                                                      struct{ Expires, CAExpires time.Time }
+		Backup                                                            clusterBackups
+		Update                                                            struct{ AwaitedApproval string }
+		Conditions                                                        conditions
 	}
 }
 
@@ -95,6 +98,11 @@ type backup struct {
 	}
 }
 
+type keyChanges struct {
+	Created, Changed, Deleted int64
+	Names                     []string // only the first
+}
+
 type restore struct {
 	object
 	Spec struct {
@@ -104,10 +112,13 @@ type restore struct {
 	Status struct {
 		Phase, Plan, PlanID, Message string
 		Choices                      []choice
-		Keys                         struct{ Names []string }
+		Keys                         keyChanges
+		ObservedGeneration           int64
 		Conditions                   conditions
 	}
 }
+
+func (r *restore) restoresKeys() bool { return r.Spec.Mode == "Keys" || r.Spec.Mode == "MissingKeys" }
 
 func (r *restore) reason() string {
 	if complete := r.Status.Conditions.find("Complete"); complete != nil {

@@ -121,7 +121,9 @@ apply_credentials
 apply_store renamed
 credentials '/ create /!d'
 follow troubleshoot/deleted-namespace -e "s|restore orders|restore c --path $TEST_NS/c|"
-expect_match "the manifests that were shown" '^kind: EtcdUser$' "$(cat "$LOGS/answer.txt")"
+expect_match "the manifests that were shown" '^EtcdUser shop$' "$(cat "$LOGS/answer.txt")"
+expect_match "a setting that is not a default" '^  config: .*snapshotCount: 20000' "$(cat "$LOGS/answer.txt")"
+expect_match "the age of the manifests" '^These settings were stored at 20.* ago' "$(cat "$LOGS/answer.txt")"
 expect_equal "the spec" "1 20000 renamed" "$(status_of c '.spec | "\(.replicas) \(.config.snapshotCount) \(.archive.storeRef.name)"')"
 expect_equal "the restored value" last "$(value c)"
 kn wait --for=condition=Ready etcduser/shop etcdrole/shop --timeout=5m >/dev/null
