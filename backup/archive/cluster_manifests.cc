@@ -82,15 +82,19 @@ Status StoreManifests(objectstore::ObjectStore& store, const std::string& folder
                            SealSegment(content, KeyOfManifests("", now), key));
 }
 
-Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store,
-                                                 const std::string& folder,
-                                                 snapshot::ArchiveTime time,
-                                                 const FindKey& find_key, bool sealed_only) {
-  const auto versions = TRY(ListVersions(store, folder));
-  if (versions.empty()) return std::optional<std::string>();
-  auto version = versions.upper_bound(time);
-  if (version != versions.begin()) --version;
-  return std::optional(TRY(ReadVersion(store, folder, *version, find_key, sealed_only)));
+Result<std::optional<ManifestsVersion>> ReadManifests(objectstore::ObjectStore& store,
+                                                      const std::vector<std::string>& folders,
+                                                      snapshot::ArchiveTime time,
+                                                      const FindKey& find_key, bool sealed_only) {
+  for (const std::string& folder : folders) {
+    const auto versions = TRY(ListVersions(store, folder));
+    if (versions.empty()) continue;
+    auto version = versions.upper_bound(time);
+    if (version != versions.begin()) --version;
+    std::string json = TRY(ReadVersion(store, folder, *version, find_key, sealed_only));
+    return std::optional(ManifestsVersion{folder, *version, std::move(json)});
+  }
+  return std::optional<ManifestsVersion>();
 }
 
 Result<NewestManifests> ReadNewestManifests(objectstore::ObjectStore& store,

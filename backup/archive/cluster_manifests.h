@@ -9,6 +9,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "backup/archive/archive_object.h"
 
@@ -19,12 +20,18 @@ Status StoreManifests(objectstore::ObjectStore& store, const std::string& folder
                       const std::string& json, const std::optional<codec::SealKey>& key,
                       snapshot::ArchiveTime now);
 
-// The version that was current at `time`, or else the oldest; nullopt: there is none. Errors: as
-// ReadSegment.
-Result<std::optional<std::string>> ReadManifests(objectstore::ObjectStore& store,
-                                                 const std::string& folder,
-                                                 snapshot::ArchiveTime time,
-                                                 const FindKey& find_key, bool sealed_only);
+struct ManifestsVersion {
+  std::string folder;
+  snapshot::ArchiveTime time;
+  std::string json;
+};
+
+// From the first of the folders that has manifests: the version that was current at `time`, or else
+// the oldest. nullopt: there is none. Errors: as ReadSegment.
+Result<std::optional<ManifestsVersion>> ReadManifests(objectstore::ObjectStore& store,
+                                                      const std::vector<std::string>& folders,
+                                                      snapshot::ArchiveTime time,
+                                                      const FindKey& find_key, bool sealed_only);
 
 struct NewestManifests {
   std::optional<std::string> json{};  // of the newest version that can be read

@@ -4,88 +4,12 @@
 #include <map>
 #include <set>
 
+#include "backup/archive/lineage.h"
 #include "backup/contract/failure.h"
-#include "backup/snapshot/cluster_lineage.h"
-#include "backup/snapshot/recency.h"
-#include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
 
 namespace quorate::backup::archive {
 namespace {
-
-// Trace: the last state of one history that the store has evidence of.
-struct Trace {
-  std::string folder;
-  std::string timeline;
-  snapshot::DatedState state;
-  const ArchiveLine* line = nullptr;
-  const snapshot::Entry* backup = nullptr;  // the newest of this history
-};
-
-bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline) {
-  return snapshot::TimelineOf(contents.timelines, folder, timeline, snapshot::ArchiveTime::max()) ==
-         timeline;
-}
-
-void AddTraceOf(const StoreContents& contents, const snapshot::Entry& entry,
-                std::vector<Trace>& traces) {
-  const std::string folder = snapshot::FolderAbove(entry.location);
-  Trace trace{folder,
-              entry.timeline,
-              {snapshot::CreatedAt(entry), entry.manifest.revision, entry.manifest.cluster_id},
-              LineOf(contents.lines, entry),
-              &entry};
-  if (!entry.has_manifest()) {
-    trace.state = {snapshot::TimeInName(entry.location).value_or(snapshot::ArchiveTime{}),
-                   snapshot::RevisionInName(entry.location), ""};
-    trace.timeline = snapshot::LiveTimeline(contents.timelines, folder, trace.state.time).id;
-  }
-  // Within a line, revisions give the order, whatever the clocks said.
-  for (Trace& known : traces) {
-    if (known.line == nullptr) break;
-    const bool on_line = entry.has_manifest()
-                             ? known.line == trace.line
-                             : known.folder == folder && known.timeline == trace.timeline &&
-                                   known.line->begin() <= trace.state.time;
-    if (!on_line) continue;
-    known.state.time = std::max(known.state.time, trace.state.time);
-    known.state.revision = std::max(known.state.revision, trace.state.revision);
-    known.backup = &entry;
-    return;
-  }
-  trace.state.revision =
-      std::max(trace.state.revision, trace.line == nullptr ? entry.manifest.last_revision : 0);
-  traces.push_back(std::move(trace));
-}
-
-// The traces of each folder's live timeline.
-std::vector<Trace> FindTraces(const StoreContents& contents) {
-  std::vector<Trace> traces;
-  for (const ArchiveLine& line : contents.lines) {
-    if (line.last() == 0) continue;
-    traces.push_back(
-        {line.folder, line.timeline, {line.end(), line.last(), ToHex(line.cluster)}, &line});
-  }
-  for (const snapshot::Entry& entry : contents.entries) AddTraceOf(contents, entry, traces);
-  for (const snapshot::StoredTimeline& timeline : contents.timelines) {
-    const std::int64_t start = timeline.record.start_revision;
-    const auto is_on_it = [&](const Trace& trace) {
-      return trace.folder == timeline.folder && trace.timeline == timeline.id;
-    };
-    // The old cluster's last objects may be dated just after a restore.
-    std::erase_if(traces, [&](const Trace& trace) {
-      return is_on_it(trace) && trace.state.revision < start &&
-             trace.state.time < timeline.start + std::chrono::minutes(5);
-    });
-    if (std::ranges::none_of(traces, is_on_it))
-      traces.push_back({timeline.folder, timeline.id, {timeline.start, start, ""}});
-  }
-  std::erase_if(traces, [&](const Trace& trace) {
-    return contents.foreign.contains(trace.folder) ||
-           !IsLive(contents, trace.folder, trace.timeline);
-  });
-  return traces;
-}
 
 bool IsOnTrace(const RecoveryRange& range, const Trace& trace) {
   if (range.folder != trace.folder || range.timeline != trace.timeline) return false;
@@ -109,8 +33,9 @@ std::int64_t LastKept(const StoreContents& contents, const std::vector<Fork>& fo
     descendant = fork->parent_timeline;
   }
   // A cluster that was re-created on its volumes stays on its timeline, in a new folder.
-  const bool same =
-      newest.timeline == range.timeline || newest.timeline == backup_contract::kInitialTimeline;
+  const bool same = newest.timeline == backup_contract::kInitialTimeline
+                        ? newest.state.cluster.empty() || newest.state.cluster == range.cluster_id
+                        : newest.timeline == range.timeline;
   return same && IsLive(contents, range.folder, range.timeline) ? range.last : 0;
 }
 
@@ -135,59 +60,64 @@ Error WhyNotRestorable(StoreContents contents, const Trace& trace,
                              ", cannot be restored");
 }
 
-// A cluster that was re-created empty has the newest state, but hardly the one that is wanted.
-void CheckLineage(const StoreContents& contents, const Trace& trace, NewestStates& newest) {
-  if (trace.backup == nullptr) return;
-  std::vector<snapshot::Entry> own = contents.entries;
-  std::erase_if(own, [&](const snapshot::Entry& entry) {
-    return contents.foreign.contains(snapshot::FolderAbove(entry.location));
-  });
-  const snapshot::Entry* const earlier = snapshot::EarlierCluster(trace.backup->manifest, own);
-  if (earlier == nullptr) return;
-  const std::string folder = snapshot::FolderAbove(earlier->location);
+// A report has room for only a few points, and the best of each side must be among them.
+void OfferSides(const std::vector<Trace>& tips, NewestStates& newest) {
+  std::vector<std::string> described;
+  auto next = newest.ends.begin();
+  for (const Trace& tip : tips) {
+    newest.sides.push_back(tip.folder);
+    described.push_back(tip.folder + " (revision " + std::to_string(tip.state.revision) + " at " +
+                        snapshot::ToText(tip.state.time) + ")");
+    const auto best = std::find_if(next, newest.ends.end(), [&](const RangeEnd& end) {
+      return end.range.folder == tip.folder;
+    });
+    if (best != newest.ends.end()) std::rotate(next++, best, best + 1);
+  }
   newest.obstacle = failure::Ambiguous(
-      "two clusters have had this name, and the newer one does not continue the data of the older "
-      "one; specify " +
-      folder + " or " + trace.folder);
-  // A report has room for only a few points, and this one must be among them.
-  const auto end = std::ranges::find_if(
-      newest.ends, [&](const RangeEnd& one) { return one.range.folder == folder; });
-  if (end != newest.ends.end() && end != newest.ends.begin())
-    std::rotate(newest.ends.begin() + 1, end, end + 1);
+      "the store has several clusters whose data has diverged, such as an original and a restored "
+      "copy that both kept running; specify " +
+      strings::Join(described, " or "));
 }
 
 }  // namespace
 
 NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime now) {
-  const std::vector<Trace> traces = FindTraces(contents);
-  if (traces.empty()) return {};
-  std::vector<snapshot::DatedState> states;
+  const std::vector<Trace> heads = FindHeads(contents, now);
+  if (heads.empty()) return {};
   std::set<std::string> names;
-  for (const Trace& trace : traces) {
-    states.push_back(trace.state);
-    names.insert(snapshot::FolderAbove(trace.folder));
-  }
+  for (const Trace& head : heads) names.insert(snapshot::FolderAbove(head.folder));
+  if (!contents.moved_to.empty()) names.erase(contents.moved_to);
   if (names.size() > 1) {
     return {.obstacle =
                 failure::Ambiguous("there are several clusters: " + strings::Join(names, ", ") +
                                    "; specify the folder of one of them")};
   }
-  const Trace& trace = traces[snapshot::NewestState(states, now)];
-  NewestStates newest{{}, trace.folder, trace.timeline, trace.state.revision};
+  const Lineage lineage = FindLineage(contents, heads, now);
+  const Trace& first = lineage.tips.front();
+  NewestStates newest{{}, first.folder, first.timeline, first.state.revision};
+  newest.idle_copies = lineage.idle_copies;
   const std::vector<Fork> forks = FindForks(contents);
   for (const RecoveryRange& range : FindRecoveryRanges(contents)) {
-    newest.ends.push_back({range, LastKept(contents, forks, trace, range)});
+    RangeEnd& end = newest.ends.emplace_back(RangeEnd{range});
+    for (const Trace& tip : lineage.tips)
+      end.last_kept = std::max(end.last_kept, LastKept(contents, forks, tip, range));
   }
+  const auto tip_of = [&](const RangeEnd& end) -> const Trace& {
+    const auto own = std::ranges::find(lineage.tips, end.range.folder, &Trace::folder);
+    return own == lineage.tips.end() ? first : *own;
+  };
   const auto is_newest = [&](const RangeEnd& end) {
-    return IsOnTrace(end.range, trace) && end.range.last == newest.revision;
+    return IsOnTrace(end.range, tip_of(end)) && end.range.last == tip_of(end).state.revision;
   };
   std::ranges::stable_sort(newest.ends, std::greater(), [&](const RangeEnd& end) {
-    return std::tuple(is_newest(end), !end.abandoned(), IsOnTrace(end.range, trace),
+    return std::tuple(is_newest(end), !end.abandoned(), IsOnTrace(end.range, tip_of(end)),
                       end.range.until, end.range.last);
   });
-  if (newest.ends.empty() || !is_newest(newest.ends.front()))
-    newest.obstacle = WhyNotRestorable(contents, trace, traces);
-  CheckLineage(contents, trace, newest);
+  if (lineage.tips.size() > 1) {
+    OfferSides(lineage.tips, newest);
+  } else if (newest.ends.empty() || !is_newest(newest.ends.front())) {
+    newest.obstacle = WhyNotRestorable(contents, first, heads);
+  }
   return newest;
 }
 

@@ -1,12 +1,14 @@
 // Resolver: tells from a store's contents which states can be restored, and which is the newest.
 //
 // The newest state is the end of the live timeline, whether it can be restored or not. If it
-// cannot, the answer has an obstacle, so older data never takes its place silently.
+// cannot, the answer has an obstacle, so older data never takes its place silently. The same holds
+// if clusters with one name have diverged (lineage.h).
 //
 // Thread: pure functions.
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +30,9 @@ struct NewestStates {
   std::string timeline{};
   std::int64_t revision = 0;
   std::optional<Error> obstacle{};  // why the first end is not that state
+  // The folders that have diverged; empty: none. The best end of each comes first.
+  std::vector<std::string> sides{};
+  std::set<std::string> idle_copies{};  // as in Lineage
 };
 
 // `now` exposes wrong clocks (snapshot/recency.h).

@@ -167,11 +167,16 @@ Error NotReached(const History& history, const RestoreTarget& target) {
         " cannot be restored from it; if the archive is in another store, use a backup in "
         "that store");
   }
+  // Beyond a gap, waiting does not help.
+  const char* const advice =
+      history.chain.last < history.line->last()
+          ? "; choose that point or an earlier one"
+          : "; if the cluster is running, its last changes may not be uploaded yet, so try again "
+            "in a minute before you choose an earlier point";
   return failure::NotFound("the archive does not reach " + DescribeTarget(target) +
                            ": after backup " + history.base->backup->location +
                            " it is complete up to revision " + std::to_string(history.chain.last) +
-                           " at " + snapshot::ToText(history.chain.until) +
-                           "; choose that point or an earlier one");
+                           " at " + snapshot::ToText(history.chain.until) + advice);
 }
 
 Status CheckTimeIsKnown(const History& history, snapshot::ArchiveTime time) {

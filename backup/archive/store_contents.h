@@ -23,6 +23,8 @@ struct StoreContents {
   std::set<std::string> damaged{};  // see snapshot::FindDamaged
   // Folders of other clusters. They count only as far as a timeline was forked from them.
   std::set<std::string> foreign{};
+  std::string current{};   // the folder of the cluster that asks; empty: unknown
+  std::string moved_to{};  // a second NAMESPACE/NAME whose folders belong to the same cluster
 };
 
 struct ContentsOptions {

@@ -26,11 +26,27 @@ bool HasRecord(const StoreContents& contents, const std::string& id) {
          contents.timelines.end();
 }
 
+// Of clusters that have diverged, the one that asks is on a timeline that it knows.
+std::string FolderOfCaller(const StoreContents& contents, const QueryOptions& options) {
+  const NewestStates newest = ResolveNewest(contents, options.now);
+  std::vector<std::string> folders = newest.sides;
+  folders.insert(folders.end(), newest.idle_copies.begin(), newest.idle_copies.end());
+  std::vector<std::string> known = {backup_contract::kInitialTimeline};
+  for (const backup_contract::Timeline& record : options.timelines) known.push_back(record.id);
+  std::string own = newest.folder;
+  for (const std::string& id : known) {
+    for (const std::string& folder : folders) {
+      if (snapshot::LiveTimeline(contents.timelines, folder).id == id) own = folder;
+    }
+  }
+  return own;
+}
+
 // A record that the store lacks belongs to the folder that the cluster wrote to last.
 Status AddGivenTimelines(const std::string& folder, const QueryOptions& options,
                          StoreContents& contents) {
   if (options.timelines.empty()) return {};
-  std::string own = ResolveNewest(contents, options.now).folder;
+  std::string own = FolderOfCaller(contents, options);
   if (own.empty())
     own = options.uids.empty() || folder.ends_with(options.uids.back())
               ? folder
@@ -98,6 +114,33 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
   return {};
 }
 
+// A manifest that has moved a cluster still names the old folder when it is applied again.
+Status AddMovedCluster(objectstore::ObjectStore& store, const std::string& folder,
+                       const QueryOptions& options, StoreContents& contents) {
+  const std::string& name = options.new_cluster;
+  if (name.empty() || name == folder || std::ranges::count(folder, '/') != 1) return {};
+  StoreContents both = contents;
+  TRY(AddForeign(store, name, both));
+  const auto is_moved = [&](const std::string& other) {
+    return snapshot::FolderAbove(other) == name;
+  };
+  const bool descends = std::ranges::any_of(both.timelines, [&](const auto& timeline) {
+    return is_moved(timeline.folder) &&
+           (timeline.record.source.starts_with(snapshot::PrefixOf(folder)) ||
+            std::ranges::any_of(contents.timelines, [&](const auto& parent) {
+              return parent.id == timeline.record.source_timeline &&
+                     !contents.foreign.contains(parent.folder);
+            }));
+  });
+  if (!descends) return {};
+  std::erase_if(both.foreign, is_moved);
+  both.moved_to = name;
+  contents = std::move(both);
+  TRY(AddAncestors(store, folder, contents));
+  if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
+  return {};
+}
+
 Result<StoreContents> ReadAround(objectstore::ObjectStore& store, const std::string& folder,
                                  const snapshot::Entry& backup, const QueryOptions& options) {
   StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
@@ -144,7 +187,7 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
 
 Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
                                  const RestoreTarget& target, const QueryOptions& options) {
-  StoreContents contents = TRY(ReadCatalog(store, folder, options));
+  StoreContents contents = TRY(ReadCatalogFor(store, folder, target, options));
   if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
   if (!target.newest) {
     auto plan = ChooseRestorePlan(contents, target);
@@ -156,6 +199,7 @@ Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::str
   const RangeEnd& best = newest.ends.front();
   if (!newest.obstacle) return PlanForEnd(std::move(contents), best.range);
   Error refusal = *newest.obstacle;
+  if (!newest.sides.empty()) return refusal;
   refusal.message += "; the newest restore point is " +
                      DescribePoint(best.range.last, best.range.timeline, best.range.until) +
                      (best.abandoned() ? ", which the cluster has abandoned" : "");
@@ -171,10 +215,25 @@ Result<StoreContents> ReadCatalog(objectstore::ObjectStore& store, const std::st
     const bool own = options.uids.empty() ||
                      std::ranges::find(options.uids, snapshot::NameIn(other)) != options.uids.end();
     if (!own) contents.foreign.insert(other);
+    if (!options.uids.empty() && snapshot::NameIn(other) == options.uids.back())
+      contents.current = other;
   }
   TRY(AddGivenTimelines(folder, options, contents));
   TRY(AddAncestors(store, folder, contents));
   if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
+  return contents;
+}
+
+Result<StoreContents> ReadCatalogFor(objectstore::ObjectStore& store, const std::string& folder,
+                                     const RestoreTarget& target, const QueryOptions& options) {
+  StoreContents contents = TRY(ReadCatalog(store, folder, options));
+  if (target.revision != 0 || !target.timeline.empty()) return contents;
+  if (target.time) {
+    // Their heartbeats would offer old data for any later time.
+    contents.foreign.merge(ResolveNewest(contents, options.now).idle_copies);
+  } else {
+    TRY(AddMovedCluster(store, folder, options, contents));
+  }
   return contents;
 }
 

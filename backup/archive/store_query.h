@@ -15,12 +15,17 @@ struct QueryOptions {
   snapshot::ArchiveTime now = snapshot::ArchiveTime::max();
   std::vector<backup_contract::Timeline> timelines{};  // the cluster's; the store may lack some
   std::vector<std::string> uids{};  // the cluster's, the current one last; empty: any
+  std::string new_cluster{};        // see backup_contract::kNewClusterVariable
 };
 
 // The contents of a folder ("": the whole store) and of the folders that its timelines were forked
 // from, with missing keys marked. Errors: the store's.
 Result<StoreContents> ReadCatalog(objectstore::ObjectStore& store, const std::string& folder,
                                   const QueryOptions& options);
+
+// The same, reduced or extended to the clusters in which the target may be.
+Result<StoreContents> ReadCatalogFor(objectstore::ObjectStore& store, const std::string& folder,
+                                     const RestoreTarget& target, const QueryOptions& options);
 
 // `location` is one backup or a folder. The newest state of a folder is refused if it has an
 // obstacle. From one backup, it is the last reachable state of the live timeline, or else the

@@ -104,6 +104,7 @@ inline constexpr const char* kRangeFlag = "range";
 inline constexpr const char* kBase64Flag = "base64";
 inline constexpr const char* kDryRunFlag = "dry-run";
 inline constexpr const char* kPlannedAtFlag = "planned-at";
+inline constexpr const char* kOnlyMissingFlag = "only-missing";  // since 0.5
 
 // The second store of `copy` and `archive`. --to is its --store. Its other flags and its variables
 // are those of the first store with these prefixes.
@@ -141,6 +142,9 @@ inline constexpr char kSecondStoreSeparator = '|';
 
 // For `backup save` before a restore: that restore's target, which the manifest records.
 inline constexpr const char* kReturnsToVariable = "QUORATE_RETURNS_TO";
+// For `backup archive`: "true" if the members may be stopped together with the archiver. After a
+// signal, it then follows them for a few more seconds.
+inline constexpr const char* kFollowShutdownVariable = "QUORATE_FOLLOW_SHUTDOWN";
 // For `backup delete`: "true" if the cluster no longer exists, so no archiver can be running.
 inline constexpr const char* kClusterGoneVariable = "QUORATE_CLUSTER_GONE";
 // For `backup save` and `backup archive`: the cluster's recent timelines, oldest first, as

@@ -7,6 +7,7 @@
 
 namespace quorate::backup_contract {
 
+// These fields are required. Those that release 0.4 lacks are handled below.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RestorePoint, location, timeline, revision, time, abandoned)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Obstacle, reason, message)
 
@@ -15,6 +16,10 @@ std::string FormatResolution(const Resolution& resolution) {
   nlohmann::json json = {{kOkField, true},
                          {"points", resolution.points},
                          {"newestRevision", resolution.newest_revision}};
+  for (std::size_t i = 0; i < resolution.points.size(); ++i) {
+    if (!resolution.points[i].side.empty()) json["points"][i]["side"] = resolution.points[i].side;
+  }
+  if (!resolution.archived_at.empty()) json["archivedAt"] = resolution.archived_at;
   if (const auto& obstacle = resolution.obstacle) {
     json["obstacle"] = Obstacle{obstacle->reason, obstacle->message.substr(0, kObstacleBytesMax)};
   }
@@ -26,6 +31,9 @@ Result<Resolution> ParseResolution(std::string_view report) {
   try {
     Resolution resolution;
     json.at("points").get_to(resolution.points);
+    for (std::size_t i = 0; i < resolution.points.size(); ++i)
+      resolution.points[i].side = json.at("points").at(i).value("side", "");
+    resolution.archived_at = json.value("archivedAt", "");
     json.at("newestRevision").get_to(resolution.newest_revision);
     if (json.contains("obstacle")) resolution.obstacle = json.at("obstacle").get<Obstacle>();
     return resolution;

@@ -18,16 +18,21 @@
 namespace quorate::backup_contract {
 
 inline constexpr const char* kResolveCommand = "resolve";
+inline constexpr const char* kSaveManifestsCommand = "save-manifests";  // since 0.5
 // For `verify`, `restore` and `restore-keys`: the newest state, archive included.
 inline constexpr const char* kNewestFlag = "newest";
 // For `resolve`: the UIDs that the cluster has had, separated by commas. The folders of other
 // clusters with its name are ignored.
 inline constexpr const char* kClusterUidsVariable = "QUORATE_CLUSTER_UIDS";
+// For the newest state of another NAMESPACE/NAME: that of the cluster that is being created. If it
+// was restored from there before, its own folders count too. Ignored before 0.5.
+inline constexpr const char* kNewClusterVariable = "QUORATE_NEW_CLUSTER";
 // For `restore`: "true" raises --bump-revision, so that the cluster starts a billion revisions
 // above every revision that the store knows of the source and of kTargetClusterVariable.
 inline constexpr const char* kStartAboveStoreVariable = "QUORATE_START_ABOVE_STORE";
-// For `save` and `archive`: a Kubernetes List with the cluster's manifests, which is stored beside
-// its backups.
+inline constexpr std::int64_t kRestoreRevisionMargin = 1'000'000'000;
+// For `save`, `save-manifests` and `archive`: a Kubernetes List with the cluster's manifests, which
+// is stored beside its backups.
 inline constexpr const char* kManifestsVariable = "QUORATE_MANIFESTS";
 // For `restore`: an account record, which may be "{}". The restore drops its deleted users and
 // roles, and those of the stored manifests.
@@ -55,6 +60,9 @@ struct RestorePoint {
   std::int64_t revision = 0;
   std::string time{};      // RFC 3339; the state has every write up to this time
   bool abandoned = false;  // it has writes that a later restore, undo or recovery discarded
+  // If clusters with this name have diverged, the best point of each has that cluster's folder
+  // here. The obstacle is then AmbiguousSource, and the user must choose.
+  std::string side{};
 
   bool operator==(const RestorePoint&) const = default;
 };
@@ -75,6 +83,8 @@ struct Resolution {
   // The newest revision of the live timeline that the store knows, restorable or not; 0: none.
   std::int64_t newest_revision = 0;
   std::optional<Obstacle> obstacle{};
+  // When the source was last archived, if that is so recent that it may still be running.
+  std::string archived_at{};
 
   bool operator==(const Resolution&) const = default;
 };

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "backup/archive/lineage.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/confirm_damage.h"
 #include "backup/snapshot/object_names.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::restore {
 namespace {
@@ -24,12 +26,43 @@ Status UnlockOrMark(objectstore::ObjectStore& store, const codec::Keys& keys,
   return ConfirmDamage(store, entry, [&] { return snapshot::Unlock(store, keys, entry); });
 }
 
+// `latest` goes by the clock. Below NAMESPACE/NAME, that may lead to the backup of a rehearsal.
+Status CheckLatestOfName(objectstore::ObjectStore& store, const snapshot::Entry& latest,
+                         const std::string& location, snapshot::ArchiveTime now) {
+  const std::string folder = snapshot::FolderAbove(latest.location);
+  if (latest.manifest.cluster_uid.empty() || latest.manifest.cluster_name.empty() ||
+      location.starts_with(folder))
+    return {};
+  const std::string name = snapshot::FolderAbove(folder);
+  if (TRY(store.ListFolders(name)).size() < 2) return {};
+  const archive::StoreContents contents = TRY(archive::ReadCatalog(store, name, {}));
+  const archive::NewestStates newest = archive::ResolveNewest(contents, now);
+  if (newest.idle_copies.contains(folder)) {
+    return failure::Ambiguous(
+        "latest is " + latest.location +
+        ", a backup of a restored copy whose original kept running; specify " + newest.folder +
+        "/latest or " + folder + "/latest");
+  }
+  std::vector<std::string> choices;
+  for (const std::string& side : newest.sides) {
+    const auto is_in_it = [&](const snapshot::Entry& entry) {
+      return snapshot::FolderAbove(entry.location) == side;
+    };
+    if (std::ranges::any_of(contents.entries, is_in_it)) choices.push_back(side + "/latest");
+  }
+  if (choices.size() < 2) return {};
+  return failure::Ambiguous(
+      "latest is ambiguous, because clusters with this name have diverged; specify " +
+      strings::Join(choices, " or "));
+}
+
 Result<Source> OpenBackup(objectstore::ObjectStore& store, const std::string& location,
-                          const codec::Keys& keys) {
+                          const SourceOptions& options) {
   snapshot::Entry entry = TRY(snapshot::Find(store, location));
   if (entry.newer_is_damaged)
     return failure::Damaged(entry.doubt + "; to use the older backup, specify " + entry.location);
-  TRY(UnlockOrMark(store, keys, entry));
+  TRY(CheckLatestOfName(store, entry, location, options.query.now));
+  TRY(UnlockOrMark(store, options.keys, entry));
   Source source{entry, "", snapshot::CreatedAt(entry), nullptr, entry.doubt};
   if (entry.plain) return source;
   const std::string folder = snapshot::FolderAbove(entry.location);
@@ -91,27 +124,39 @@ void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
               Resolved& resolved) {
   std::vector<backup_contract::RestorePoint>& points = resolved.resolution.points;
   const archive::RecoveryRange* previous = nullptr;
+  std::vector<std::string> sides = newest.sides;
   for (const archive::RangeEnd& end : newest.ends) {
     const archive::RecoveryRange& range = end.range;
     if (points.size() == backup_contract::kRestorePointsMax) return;
     if (!timeline.empty() && range.timeline != timeline) continue;
+    const bool is_side = std::erase(sides, range.folder) > 0;
     // The backups of an idle cluster all have one state.
-    if (previous != nullptr && previous->cluster_id == range.cluster_id &&
+    if (!is_side && previous != nullptr && previous->cluster_id == range.cluster_id &&
         previous->timeline == range.timeline && previous->line == range.line &&
         previous->last == range.last)
       continue;
     if (points.empty()) resolved.folder = range.folder;
     points.push_back({range.last_backup, range.timeline, range.last, snapshot::ToText(range.until),
-                      end.abandoned()});
+                      end.abandoned(), is_side ? range.folder : ""});
     previous = &range;
   }
+}
+
+// An archiver writes at least every 30 seconds, unless its interval is longer.
+std::string RecentArchiveTime(const archive::StoreContents& contents, const std::string& folder,
+                              snapshot::ArchiveTime now) {
+  snapshot::ArchiveTime end;
+  for (const archive::ArchiveLine& line : contents.lines) {
+    if (line.folder == folder) end = std::max(end, line.end());
+  }
+  return end > now - std::chrono::minutes(2) ? snapshot::ToText(end) : "";
 }
 
 }  // namespace
 
 Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& location,
                           const archive::RestoreTarget& target, const SourceOptions& options) {
-  if (!target.given()) return OpenBackup(store, location, options.keys);
+  if (!target.given()) return OpenBackup(store, location, options);
   const std::string folder = snapshot::FolderContaining(location, "latest").value_or(location);
   archive::RestorePlan plan = TRY(archive::PlanRestore(store, folder, target, QueryOf(options)));
   TRY(UnlockOrMark(store, options.keys, plan.backup));
@@ -136,7 +181,7 @@ Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& lo
 Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& folder,
                          const archive::RestoreTarget& target, const SourceOptions& options) {
   const archive::StoreContents contents =
-      TRY(archive::ReadCatalog(store, folder, QueryOf(options)));
+      TRY(archive::ReadCatalogFor(store, folder, target, QueryOf(options)));
   for (const snapshot::Entry& entry : contents.entries) {
     if (entry.unreadable() && failure::IsTransient(snapshot::ErrorOf(entry)))
       return snapshot::ErrorOf(entry);
@@ -156,6 +201,10 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
   for (backup_contract::RestorePoint& point : resolved.resolution.points)
     AvoidUnstoredTimelines(contents, point);
   if (obstacle) resolved.resolution.obstacle = {failure::ReasonOf(*obstacle), obstacle->message};
+  const bool has_point = !resolved.resolution.points.empty();
+  resolved.resolution.archived_at =
+      RecentArchiveTime(contents, has_point ? resolved.folder : newest.folder, options.query.now);
+  if (has_point) resolved.ancestry = archive::FolderAndAncestors(contents, resolved.folder);
   return resolved;
 }
 

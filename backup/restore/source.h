@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "backup/archive/store_query.h"
 #include "backup/contract/resolution.h"
@@ -44,7 +45,8 @@ Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& lo
 
 struct Resolved {
   backup_contract::Resolution resolution;
-  std::string folder{};  // of the first point's timeline
+  std::string folder{};                 // of the first point's timeline
+  std::vector<std::string> ancestry{};  // that folder, and those that its data comes from
 };
 
 // The answer of `backup resolve`. Errors: the store's; anything else is an obstacle.

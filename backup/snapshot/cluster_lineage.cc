@@ -1,29 +1,48 @@
 #include "backup/snapshot/cluster_lineage.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+
+#include "backup/contract/resolution.h"
 
 namespace quorate::backup::snapshot {
 namespace {
 
-// The operator raises the revision by this much in every restore. Unlike a timeline record, that
-// also shows in the backups of clusters that an earlier release has restored.
-constexpr std::int64_t kRestoredRevisionMin = 1'000'000'000;
+bool IsOfManagedCluster(const Manifest& backup) {
+  return !backup.cluster_uid.empty() && !backup.cluster_name.empty();
+}
 
-bool MayHaveStartedEmpty(const Manifest& backup) {
-  return !backup.cluster_uid.empty() && !backup.cluster_name.empty() &&
-         backup.revision <= kRestoredRevisionMin;
+// The UIDs whose data `backup` does not continue.
+std::set<std::string> UidsLeftBehind(const Manifest& backup, const std::vector<Entry>& entries) {
+  std::map<std::string, const Manifest*> newest;
+  std::set<std::string> same_volumes;
+  std::set<std::string> same_timeline;
+  for (const Entry& entry : entries) {
+    const Manifest& other = entry.manifest;
+    if (!entry.has_manifest() || other.cluster_uid == backup.cluster_uid) continue;
+    const Manifest*& last = newest[other.cluster_uid];
+    if (last == nullptr || last->created <= other.created) last = &other;
+    if (other.cluster_id != backup.cluster_id) continue;
+    same_volumes.insert(other.cluster_uid);
+    if (other.timeline == backup.timeline) same_timeline.insert(other.cluster_uid);
+  }
+  // Unlike a timeline record, the revision also shows a restore by an earlier release.
+  const bool is_restored = backup.revision > backup_contract::kRestoreRevisionMargin;
+  std::set<std::string> uids;
+  for (const auto& [uid, last] : newest) {
+    const bool is_rolled_back =
+        same_timeline.contains(uid) && last->cluster_id != backup.cluster_id;
+    if (is_rolled_back || (!is_restored && !same_volumes.contains(uid))) uids.insert(uid);
+  }
+  return uids;
 }
 
 }  // namespace
 
 const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& entries) {
-  if (!MayHaveStartedEmpty(backup)) return nullptr;
-  std::set<std::string> continued = {backup.cluster_uid};  // UIDs that had the same volumes
-  for (const Entry& entry : entries) {
-    if (entry.manifest.cluster_id == backup.cluster_id)
-      continued.insert(entry.manifest.cluster_uid);
-  }
+  if (!IsOfManagedCluster(backup)) return nullptr;
+  const std::set<std::string> left_behind = UidsLeftBehind(backup, entries);
   const Entry* earlier = nullptr;
   for (const Entry& entry : entries) {
     const Manifest& other = entry.manifest;
@@ -31,7 +50,7 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
         other.name_space == backup.name_space && other.cluster_name == backup.cluster_name;
     // A cluster at revision 1 has never had a key.
     if (!entry.has_manifest() || !same_name || other.revision <= 1 ||
-        continued.contains(other.cluster_uid)) {
+        !left_behind.contains(other.cluster_uid)) {
       continue;
     }
     if (earlier == nullptr || earlier->manifest.created <= other.created) earlier = &entry;
@@ -41,7 +60,7 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
 
 Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
                                                 const Manifest& backup) {
-  if (!MayHaveStartedEmpty(backup)) return std::optional<Entry>();
+  if (!IsOfManagedCluster(backup)) return std::optional<Entry>();
   const std::string name = FolderAbove(FolderOf(backup));
   std::vector<Entry> entries;
   for (const std::string& uid : TRY(store.ListFolders(name))) {

@@ -1,8 +1,10 @@
 // Cluster lineage: tells apart the clusters that have had the same namespace and name.
 //
 // A cluster that is re-created from its manifest has a new UID, and so a new folder. It either
-// continues the earlier cluster's data (after a restore, or on the same volumes), or it started
-// empty. In the second case its backups are newer, but must not silently replace the earlier ones.
+// continues the earlier cluster's data (after a restore, or on the same volumes), or it does not:
+// it started empty, or on volumes that a restore had replaced. Its backups are then newer, but must
+// not silently replace the earlier ones. This check needs only manifests; see also
+// archive/lineage.h.
 //
 // Thread: one.
 #pragma once

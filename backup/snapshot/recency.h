@@ -1,4 +1,5 @@
-// NewestState: the rule by which `latest` and the resolver tell which stored state is the newest.
+// NewestState: tells which of one cluster's stored states is the newest. Between clusters, see
+// archive/lineage.h.
 //
 // Thread: a pure function.
 #pragma once
@@ -17,6 +18,9 @@ struct DatedState {
 
   auto operator<=>(const DatedState&) const = default;
 };
+
+// Whether only a wrong clock can have given this time.
+bool IsFromTheFuture(ArchiveTime time, ArchiveTime now);
 
 // Returns the index of the state with the latest time. A higher revision with an earlier time is
 // not newer, because a recovered cluster keeps its ID. A state from the future has its time from a

@@ -19,16 +19,19 @@ Result<std::string> ResolutionJson(backup::objectstore::ObjectStore& store,
   nlohmann::json json = ParseJson(backup_contract::FormatResolution(resolved.resolution));
   if (resolved.resolution.points.empty()) return DumpJson(json) + "\n";
   json["cluster"] = backup::snapshot::FolderAbove(resolved.folder);
+  json["folder"] = resolved.folder;
   auto time = backup::snapshot::ArchiveTime::max();
   if (target.given())
     time = TRY(backup::snapshot::ParseArchiveTime(resolved.resolution.points.front().time));
   const auto manifests =
-      backup::archive::ReadManifests(store, resolved.folder, time, find_key, sealed_only);
+      backup::archive::ReadManifests(store, resolved.ancestry, time, find_key, sealed_only);
   if (!manifests.ok()) {
     if (backup::failure::IsTransient(manifests.error())) return manifests.error();
     json["manifestsProblem"] = manifests.error().message;
-  } else if (const auto& text = *manifests) {
-    json["manifests"] = ParseJson(*text);
+  } else if (const auto& version = *manifests) {
+    json["manifests"] = ParseJson(version->json);
+    json["manifestsFolder"] = version->folder;
+    json["manifestsTime"] = backup::snapshot::ToText(version->time);
   }
   return DumpJson(json) + "\n";
 }
@@ -44,6 +47,8 @@ std::string ResolutionTable(const backup_contract::Resolution& resolution) {
       rows.empty()
           ? "There is no restore point.\n"
           : output::RenderTable({"Backup", "Timeline", "Revision", "Time", "Abandoned"}, rows);
+  if (!resolution.archived_at.empty())
+    text += "The cluster was still being archived at " + resolution.archived_at + ".\n";
   if (const auto& obstacle = resolution.obstacle)
     text += obstacle->reason + ": " + obstacle->message + "\n";
   return text;
@@ -60,6 +65,7 @@ Result<std::string> PrintResolution(BackupRun& run, cli::Session& session, const
   const auto store = TRY(run.OpenStore());
   backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
   options.query.timelines = TRY(run.Timelines());
+  options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
   options.query.uids = strings::Split(run.Variable(backup_contract::kClusterUidsVariable), ',');
   std::erase(options.query.uids, "");
   const auto resolved = TRY(backup::restore::Resolve(*store, folder, target, options));

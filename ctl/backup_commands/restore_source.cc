@@ -60,6 +60,7 @@ Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStor
   const std::string location = TRY(run.Location());
   backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
   options.query.timelines = TRY(run.Timelines());
+  options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
   options.make_pool = [&](std::size_t segments) { return OpenFetchPool(found.reopen, segments); };
   Source source = TRY(backup::restore::OpenSource(*found.store, location, target, options));
   if (!source.warning.empty()) session.err() << source.warning << "\n";

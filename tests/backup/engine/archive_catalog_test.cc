@@ -91,8 +91,9 @@ TEST(RestorePlanTest, ChoosesTheNewestBackupBeforeTheTarget) {
   ASSERT_FALSE(later.ok());
   EXPECT_EQ(later.error().message,
             "the archive does not reach 2026-12-24T00:00:31Z: after backup db/u/backup-15 it is "
-            "complete up to revision 30 at 2026-12-24T00:00:30Z; choose that point or an earlier "
-            "one");
+            "complete up to revision 30 at 2026-12-24T00:00:30Z; if the cluster is running, its "
+            "last changes may not be uploaded yet, so try again in a minute before you choose an "
+            "earlier point");
   EXPECT_FALSE(PlanFor(entries, lines, {.revision = 31}).ok());
   EXPECT_FALSE(PlanFor(entries, lines, {.revision = 4}).ok());
   EXPECT_TRUE(PlanFor(entries, lines, {.revision = 40}).ok());

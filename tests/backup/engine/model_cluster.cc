@@ -163,13 +163,13 @@ void ModelCluster::Restore(std::size_t era, std::int64_t revision, const std::st
   Era restored = eras_.at(era);
   restored.log.erase(restored.log.upper_bound(revision), restored.log.end());
   const std::int64_t branch = restored.revision();
-  restored.compacted = branch + kBump;
+  restored.compacted = std::max(branch + kBump, start_revision_min);
   for (const Era& earlier : eras_) {
     if (!source.empty())
       restored.compacted = std::max(restored.compacted, earlier.revision() + 100 * kBump);
   }
   restored.log[restored.compacted] = {{}, Now() - std::chrono::seconds(1)};  // the start of the era
-  restored.cluster = 0xc0 + eras_.size();
+  restored.cluster = 0xc0 + id_offset_ + eras_.size();
   Branch(std::move(restored), backup_contract::kCauseRestore, branch);
   if (source.empty()) return;
   timelines_.back().source = source;
@@ -181,9 +181,19 @@ void ModelCluster::Undo(std::size_t era) {
   Branch(eras_.at(era), "Undo", 0);
 }
 
+void ModelCluster::Inherit(const ModelCluster& other, std::size_t era, bool with_volumes,
+                           std::size_t number) {
+  eras_ = other.eras_;
+  eras_.resize(era + 1);
+  id_offset_ = 100 * number;
+  if (!with_volumes) return;
+  timelines_ = other.timelines_;
+  timelines_.resize(timelines_.size() - (other.eras_.size() - eras_.size()));
+}
+
 // The start is a second early, because the members take some time until they serve.
 void ModelCluster::Branch(Era era, const char* cause, std::int64_t branch_revision) {
-  era.timeline = "t" + std::to_string(eras_.size());
+  era.timeline = "t" + std::to_string(id_offset_ + eras_.size());
   era.start = Now() - std::chrono::seconds(1);
   timelines_.push_back(
       {era.timeline, current().timeline, cause, snapshot::ToText(era.start), branch_revision});

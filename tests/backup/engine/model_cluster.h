@@ -62,6 +62,9 @@ class ModelCluster final : public etcdclient::Client {
   // every earlier revision. Without it, both are as in release 0.3.
   void Restore(std::size_t era, std::int64_t revision, const std::string& source = "");
   void Undo(std::size_t era);
+  // Takes the history of another cluster, up to the end of `era`. Its timelines are only passed on
+  // with its volumes. `number` keeps the IDs of later eras apart from those of other clusters.
+  void Inherit(const ModelCluster& other, std::size_t era, bool with_volumes, std::size_t number);
 
   bool serving() const { return serving_; }
   const Era& current() const { return eras_.back(); }
@@ -80,6 +83,7 @@ class ModelCluster final : public etcdclient::Client {
 
   std::string cut_off;  // this endpoint keeps its clients, but is partitioned from its peers
   std::uint64_t auth_revision = 1;
+  std::int64_t start_revision_min = 0;  // for a restore
   std::function<Status(const std::string& endpoint)> before_snapshot;
   std::function<void()> idle;  // called when a watch has nothing to send
 
@@ -95,6 +99,7 @@ class ModelCluster final : public etcdclient::Client {
   std::vector<backup_contract::Timeline> timelines_;
   std::vector<std::string> endpoints_{"a", "b", "c"};
   std::string watched_;
+  std::size_t id_offset_ = 0;
   std::uint64_t term_ = 2;
   bool serving_ = true;
 };

@@ -1,0 +1,90 @@
+#include "backup/archive/traces.h"
+
+#include <algorithm>
+#include <map>
+
+#include "foundation/base/bytes.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+void AddTraceOf(const StoreContents& contents, const snapshot::Entry& entry,
+                std::vector<Trace>& traces) {
+  const std::string folder = snapshot::FolderAbove(entry.location);
+  Trace trace{folder,
+              entry.timeline,
+              {snapshot::CreatedAt(entry), entry.manifest.revision, entry.manifest.cluster_id},
+              LineOf(contents.lines, entry),
+              &entry};
+  if (!entry.has_manifest()) {
+    trace.state = {snapshot::TimeInName(entry.location).value_or(snapshot::ArchiveTime{}),
+                   snapshot::RevisionInName(entry.location), ""};
+    trace.timeline = snapshot::LiveTimeline(contents.timelines, folder, trace.state.time).id;
+  }
+  // Within a line, revisions give the order, whatever the clocks said.
+  for (Trace& known : traces) {
+    if (known.line == nullptr) break;
+    const bool on_line = entry.has_manifest()
+                             ? known.line == trace.line
+                             : known.folder == folder && known.timeline == trace.timeline &&
+                                   known.line->begin() <= trace.state.time;
+    if (!on_line) continue;
+    known.state.time = std::max(known.state.time, trace.state.time);
+    known.state.revision = std::max(known.state.revision, trace.state.revision);
+    known.backup = &entry;
+    return;
+  }
+  trace.state.revision =
+      std::max(trace.state.revision, trace.line == nullptr ? entry.manifest.last_revision : 0);
+  traces.push_back(std::move(trace));
+}
+
+// The traces of each folder's live timeline.
+std::vector<Trace> FindTraces(const StoreContents& contents) {
+  std::vector<Trace> traces;
+  for (const ArchiveLine& line : contents.lines) {
+    if (line.last() == 0) continue;
+    traces.push_back(
+        {line.folder, line.timeline, {line.end(), line.last(), ToHex(line.cluster)}, &line});
+  }
+  for (const snapshot::Entry& entry : contents.entries) AddTraceOf(contents, entry, traces);
+  for (const snapshot::StoredTimeline& timeline : contents.timelines) {
+    const std::int64_t start = timeline.record.start_revision;
+    const auto is_on_it = [&](const Trace& trace) {
+      return trace.folder == timeline.folder && trace.timeline == timeline.id;
+    };
+    // The old cluster's last objects may be dated just after a restore.
+    std::erase_if(traces, [&](const Trace& trace) {
+      return is_on_it(trace) && trace.state.revision < start &&
+             trace.state.time < timeline.start + std::chrono::minutes(5);
+    });
+    if (std::ranges::none_of(traces, is_on_it))
+      traces.push_back({timeline.folder, timeline.id, {timeline.start, start, ""}});
+  }
+  std::erase_if(traces, [&](const Trace& trace) {
+    return contents.foreign.contains(trace.folder) ||
+           !IsLive(contents, trace.folder, trace.timeline);
+  });
+  return traces;
+}
+
+}  // namespace
+
+bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline) {
+  return snapshot::TimelineOf(contents.timelines, folder, timeline, snapshot::ArchiveTime::max()) ==
+         timeline;
+}
+
+std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTime now) {
+  std::map<std::string, std::vector<Trace>> folders;
+  for (const Trace& trace : FindTraces(contents)) folders[trace.folder].push_back(trace);
+  std::vector<Trace> heads;
+  for (const auto& [folder, traces] : folders) {
+    std::vector<snapshot::DatedState> states(traces.size());
+    std::ranges::transform(traces, states.begin(), &Trace::state);
+    heads.push_back(traces[snapshot::NewestState(states, now)]);
+  }
+  return heads;
+}
+
+}  // namespace quorate::backup::archive

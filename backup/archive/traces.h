@@ -1,0 +1,28 @@
+// Traces: the last state of each history that a store has evidence of, restorable or not.
+//
+// Ownership: a trace points into the StoreContents.
+// Thread: pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "backup/archive/store_contents.h"
+#include "backup/snapshot/recency.h"
+
+namespace quorate::backup::archive {
+
+struct Trace {
+  std::string folder;
+  std::string timeline;
+  snapshot::DatedState state;
+  const ArchiveLine* line = nullptr;
+  const snapshot::Entry* backup = nullptr;  // the newest of this history
+};
+
+bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline);
+
+// For each folder that is not foreign, the newest trace of its live timeline.
+std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTime now);
+
+}  // namespace quorate::backup::archive

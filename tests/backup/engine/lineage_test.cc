@@ -1,0 +1,292 @@
+// Several clusters with one name and one bucket: rebuilds, rehearsals, adoptions and moves.
+//
+// QUORATE_HISTORIES and QUORATE_SEED are as in histories_test.cc.
+#include <gmock/gmock.h>
+
+#include <deque>
+#include <set>
+
+#include "backup/snapshot/cluster_lineage.h"
+#include "tests/backup/engine/backup_world.h"
+#include "tests/sim/prng.h"
+#include "tests/support/seed.h"
+
+namespace quorate::backup {
+namespace {
+
+// Relative: one cluster with its own clock, and what the model knows about it.
+struct Relative {
+  BackupWorld world;
+  std::string last_backup;
+  bool runs = true;
+  bool has_volumes = true;
+  bool is_superseded = false;
+  bool is_idle_copy = false;
+  std::vector<Relative*> replaces;  // those that had stopped when it was restored
+
+  std::string folder() const { return archive::ClusterFolder(world.options, ""); }
+  std::int64_t revision() const { return world.cluster.current().revision(); }
+  KeyState state() const { return world.cluster.current().StateAt(revision()); }
+};
+
+class ClusterFamily {
+ public:
+  explicit ClusterFamily(bool archives = true) : archives_(archives) {
+    Relative& first = Add();
+    first.world.Write(2);
+    first.last_backup = first.world.Backup();
+    Write(first);
+  }
+
+  // A minute passes, in which each running cluster stores what it has.
+  void Pass() {
+    constexpr std::chrono::minutes kRound{1};
+    for (Relative& one : all) {
+      const auto end = one.world.Now() + kRound;
+      if (one.runs && archives_) one.world.Play({[] {}, [] {}});
+      one.world.clock.Advance(std::chrono::seconds(2));
+      if (one.runs && !archives_) one.last_backup = one.world.Backup();
+      one.world.clock.Advance(end - one.world.Now());
+      for (const auto& [key, bytes] : one.world.bucket.objects) shared.bucket.objects[key] = bytes;
+    }
+    shared.clock.Advance(kRound);
+  }
+  void Write(Relative& one) {
+    for (int i = 0; i < 2; ++i)
+      one.world.cluster.Write({{one.folder(), std::to_string(one.revision())}});
+    one.is_idle_copy = false;
+    Pass();
+  }
+  void Backup(Relative& one) {
+    one.last_backup = one.world.Backup();
+    Pass();
+  }
+  // To the parent's newest state, or only to its last backup.
+  Relative& Restore(Relative& parent, bool newest = true, const std::string& ns = "ns",
+                    std::chrono::hours clock_ahead = {}) {
+    Relative& child = Add();
+    child.world.options.name_space = ns;
+    child.world.clock.Advance(clock_ahead);
+    child.world.cluster.Inherit(parent.world.cluster, parent.world.cluster.eras().size() - 1, false,
+                                all.size());
+    child.last_backup = parent.last_backup;
+    for (Relative& one : all) {
+      if (!one.runs) child.replaces.push_back(&one);
+    }
+    RestoreInPlace(child, newest);
+    child.is_idle_copy = parent.runs;
+    return child;
+  }
+  void RestoreInPlace(Relative& one, bool newest) {
+    ModelCluster& cluster = one.world.cluster;
+    for (const Relative& other : all) {
+      cluster.start_revision_min = std::max(
+          cluster.start_revision_min, other.revision() + backup_contract::kRestoreRevisionMargin);
+    }
+    const std::int64_t earlier =
+        std::max(snapshot::RevisionInName(one.last_backup), cluster.current().compacted);
+    cluster.Restore(cluster.eras().size() - 1, newest ? one.revision() : earlier, one.last_backup);
+    one.world.Announce();
+    one.is_idle_copy = false;
+    Pass();
+  }
+  // With `replaced`, takes the volumes that the cluster's last restore has left behind.
+  Relative& Adopt(Relative& old, bool replaced = false) {
+    Relative& next = Add();
+    next.world.cluster.Inherit(
+        old.world.cluster, old.world.cluster.eras().size() - (replaced ? 2 : 1), true, all.size());
+    next.world.Announce();
+    next.is_idle_copy = old.is_idle_copy;
+    old.runs = old.has_volumes = false;
+    old.is_superseded = !replaced;
+    Backup(next);
+    return next;
+  }
+
+  restore::Resolved Resolve(const archive::QueryOptions& query = {}) {
+    return restore::Resolve(shared.store, "ns/db", {}, {{shared.keys_disk, "", true}, query})
+        .value();
+  }
+  // One cluster is restored unasked. Several are each offered, with all of their writes.
+  void ExpectNewest(const std::vector<const Relative*>& expected) {
+    const backup_contract::Resolution found =
+        backup_contract::ParseResolution(FormatResolution(Resolve().resolution)).value();
+    SCOPED_TRACE(FormatResolution(found));
+    const Outcome newest = shared.Restore({.newest = true}, "ns/db");
+    ASSERT_EQ(newest.reason, expected.size() == 1 ? "" : "AmbiguousSource") << newest.message;
+    if (expected.size() == 1) {
+      EXPECT_EQ(newest.revision, expected[0]->revision());
+      EXPECT_EQ(newest.state, expected[0]->state());
+      return;
+    }
+    EXPECT_EQ(
+        std::ranges::count_if(found.points, [](const auto& point) { return !point.side.empty(); }),
+        std::ssize(expected));
+    for (std::size_t i = 0; i < expected.size(); ++i) {
+      const backup_contract::RestorePoint& point = found.points.at(i);
+      ASSERT_EQ(point.side, expected[i]->folder());
+      EXPECT_FALSE(point.abandoned);
+      for (const Outcome& outcome :
+           {shared.RestorePoint(point), shared.Restore({.newest = true}, point.side)})
+        EXPECT_EQ(outcome.state, expected[i]->state()) << outcome.message;
+    }
+  }
+  std::vector<const Relative*> NewestOfModel() const {
+    std::set<const Relative*> replaced;
+    for (const Relative& one : all) {
+      if (!one.is_idle_copy) replaced.insert(one.replaces.begin(), one.replaces.end());
+    }
+    std::vector<const Relative*> newest;
+    for (const Relative& one : all) {
+      if (!one.is_superseded && !one.is_idle_copy && !replaced.contains(&one))
+        newest.push_back(&one);
+    }
+    return newest;
+  }
+
+  std::deque<Relative> all;
+  BackupWorld shared;  // has the objects of all
+
+ private:
+  Relative& Add() {
+    Relative& one = all.emplace_back();
+    one.world.options.cluster_uid = "u" + std::to_string(all.size() * 3 % 7);  // in no order
+    one.world.clock.Advance(shared.Now() - one.world.Now());
+    return one;
+  }
+
+  const bool archives_;
+};
+
+class LineageTest : public testing::Test {
+ protected:
+  ClusterFamily family_;
+  Relative& production_ = family_.all.front();
+};
+
+TEST_F(LineageTest, AnIdleRehearsalThatOutlivesProductionIsNotTheNewestState) {
+  Relative& rehearsal = family_.Restore(production_);
+  family_.Write(production_);
+  production_.runs = false;
+  const snapshot::ArchiveTime lost = family_.shared.Now();
+  family_.Backup(rehearsal);
+  family_.ExpectNewest({&production_});
+  EXPECT_TRUE(family_.Resolve().resolution.points.at(1).abandoned);
+  EXPECT_EQ(family_.shared.Restore({.time = lost}, "ns/db").reason, "BackupNotFound");
+  EXPECT_EQ(family_.shared.Restore({}, "ns/db/latest").reason, "AmbiguousSource");
+}
+
+TEST_F(LineageTest, IfBothSidesWentOnTheUserChoosesOnce) {
+  Relative& rehearsal = family_.Restore(production_);
+  family_.Write(production_);
+  production_.runs = false;
+  family_.Write(rehearsal);
+  family_.ExpectNewest({&production_, &rehearsal});
+  EXPECT_FALSE(
+      family_.Resolve({.uids = {production_.world.options.cluster_uid}}).resolution.obstacle);
+  rehearsal.runs = false;
+  family_.ExpectNewest({&family_.Restore(production_)});
+}
+
+TEST_F(LineageTest, RevisionsShowThatAParentWentOnIfTheClockOfItsCopyIsAhead) {
+  Relative& rehearsal = family_.Restore(production_, true, "ns", std::chrono::hours(5));
+  family_.Write(production_);
+  family_.ExpectNewest({&production_});
+  family_.Write(rehearsal);
+  family_.ExpectNewest({&production_, &rehearsal});
+}
+
+TEST_F(LineageTest, ARebuildIsNewerThanAParentWhoseClockWasAhead) {
+  production_.world.clock.Advance(std::chrono::hours(48));
+  family_.Write(production_);
+  production_.runs = false;
+  Relative& rebuilt = family_.Restore(production_);
+  family_.Write(rebuilt);
+  const restore::Resolved resolved = family_.Resolve({.now = family_.shared.Now()});
+  EXPECT_EQ(resolved.folder, rebuilt.folder());
+  EXPECT_FALSE(resolved.resolution.obstacle);
+}
+
+TEST_F(LineageTest, VolumesThatARestoreHadReplacedDoNotBecomeTheNewestState) {
+  for (int restores = 1; restores <= 2; ++restores) {
+    ClusterFamily family;
+    Relative& old = family.all.front();
+    for (int i = 0; i < restores; ++i) {
+      family.RestoreInPlace(old, false);
+      family.Backup(old);
+      family.Write(old);
+    }
+    const Relative& adopted = family.Adopt(old, true);
+    family.ExpectNewest({&old, &adopted});
+    const auto backup = snapshot::Find(family.shared.store, adopted.last_backup);
+    EXPECT_TRUE(snapshot::FindEarlierCluster(family.shared.store, backup->manifest).value());
+  }
+}
+
+TEST_F(LineageTest, AMovedClusterGetsItsOwnDataUnlessTheOldOneHasWritesThatItLacks) {
+  Relative& moved = family_.Restore(production_, true, "new");
+  family_.Write(moved);
+  const auto restored = [&](const std::string& folder, const std::string& name) {
+    const auto plan =
+        archive::PlanRestore(family_.shared.store, folder, {.newest = true}, {.new_cluster = name});
+    return plan.ok() ? plan->folder : std::string(plan.error().reason);
+  };
+  EXPECT_EQ(restored("ns/db", "new/db"), moved.folder());
+  EXPECT_EQ(restored("ns/db", "other/db"), production_.folder());
+  EXPECT_EQ(restored(production_.folder(), "new/db"), production_.folder());
+  family_.Write(production_);
+  EXPECT_EQ(restored("ns/db", "new/db"), "AmbiguousSource");
+  EXPECT_EQ(family_.Resolve({.new_cluster = "new/db"}).resolution.points.at(1).side,
+            moved.folder());
+}
+
+TEST_F(LineageTest, TheAnswerSaysWhetherTheSourceIsStillBeingArchived) {
+  EXPECT_NE(family_.Resolve({.now = family_.shared.Now()}).resolution.archived_at, "");
+  EXPECT_EQ(family_.Resolve({.now = family_.shared.Now() + std::chrono::minutes(3)})
+                .resolution.archived_at,
+            "");
+}
+
+// Returns what has happened.
+std::string PlayFamilyEvent(ClusterFamily& family, Relative& one, sim::Prng& random) {
+  const bool has_room = family.all.size() < backup_contract::kRestorePointsMax && one.has_volumes;
+  const std::uint64_t draw = random.Below(10);
+  if (has_room && (draw < 2 || !one.runs))
+    return "is restored into " + family.Restore(one, random.Chance(600)).folder();
+  if (!one.runs) return "stays down";
+  if (has_room && draw == 2) return "is adopted by " + family.Adopt(one).folder();
+  if (draw < 6) {
+    family.Write(one);
+    return "writes";
+  }
+  if (draw == 6) {
+    family.Backup(one);
+    return "is backed up";
+  }
+  if (draw == 7) {
+    family.RestoreInPlace(one, random.Chance(300));
+    return "is restored in place";
+  }
+  one.runs = false;
+  return "stops";
+}
+
+TEST(BackupHistoriesTest, TheNewestStateOfSeveralClustersFollowsTheirLineage) {
+  const std::uint64_t first = test::FirstSeed();
+  const std::uint64_t histories = test::EnvNumber("QUORATE_HISTORIES", 200);
+  for (std::uint64_t seed = first; seed < first + histories; ++seed) {
+    sim::Prng random(seed);
+    ClusterFamily family(random.Chance(700));
+    std::string log;
+    for (std::uint64_t left = 2 + random.Below(16); left > 0; --left) {
+      Relative& one = family.all[random.Below(family.all.size())];
+      log += one.folder() + " " + PlayFamilyEvent(family, one, random) + "\n";
+    }
+    family.ExpectNewest(family.NewestOfModel());
+    ASSERT_FALSE(HasFailure()) << log << "replay: QUORATE_SEED=" << seed
+                               << " QUORATE_HISTORIES=1 backup_histories_test";
+  }
+}
+
+}  // namespace
+}  // namespace quorate::backup
