@@ -1,4 +1,4 @@
-// ArchiveCommands: `quoratectl backup archive`, `ranges` and `catalog`.
+// ArchiveCommands: `quoratectl backup archive`, `ranges`, `catalog` and `save-manifests`.
 #pragma once
 
 #include <memory>
@@ -14,5 +14,6 @@ backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags)
 cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // runs the archiver
 cli::Command RangesCommand(const std::shared_ptr<BackupFlags>& flags);   // lists recovery ranges
 cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags);  // those, and the backups
+cli::Command SaveManifestsCommand(const std::shared_ptr<BackupFlags>& flags);
 
 }  // namespace quorate::ctl::backup_commands

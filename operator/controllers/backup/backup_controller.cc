@@ -99,13 +99,13 @@ struct BackupController::Sources {
 };
 
 BackupController::BackupController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                                   runtime::EventRecorder& events, std::string default_repository,
+                                   runtime::EventRecorder& events, model::OperatorImage image,
                                    api::UserIds default_ids)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
-      runner_(live, cached, events, std::move(default_repository), default_ids),
+      runner_(live, cached, events, std::move(image), default_ids),
       jobs_(live, cached, events, runner_),
       removal_(live, clock, events, runner_, jobs_) {}
 
@@ -234,7 +234,7 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
   }
   request.connects_to = cluster;
   AddTimelines(cluster, request);
-  const StoredManifests manifests = TRY(MakeStoredManifests(cached_, cluster, backup));
+  const StoredManifests manifests = TRY(MakeStoredManifests(cached_, cluster, backup.spec));
   request.environment[contract::kManifestsVariable] = manifests.list;
   if (manifests.left_out > 0) {
     events_.Record(request.owner, EventType::kWarning, "ManifestsIncomplete", "Backup",

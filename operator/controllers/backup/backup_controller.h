@@ -25,7 +25,7 @@ namespace quorate::op::controllers::backup {
 class BackupController : public runtime::Reconciler {
  public:
   BackupController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                   runtime::EventRecorder& events, std::string default_repository,
+                   runtime::EventRecorder& events, model::OperatorImage image,
                    api::UserIds default_ids = api::UserIds::kFixed);
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;

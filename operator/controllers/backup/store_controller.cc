@@ -167,14 +167,14 @@ void SetReady(api::EtcdBackupStore& store, api::Time now) {
 }  // namespace
 
 StoreController::StoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                                 runtime::EventRecorder& events, std::string default_repository,
+                                 runtime::EventRecorder& events, model::OperatorImage image,
                                  api::UserIds default_ids)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
-      runs_pods_(!default_repository.empty()),
-      runner_(live, cached, events, std::move(default_repository), default_ids),
+      runs_pods_(!image.repository.empty()),
+      runner_(live, cached, events, std::move(image), default_ids),
       throttle_(clock) {}
 
 Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
@@ -300,7 +300,7 @@ Result<JobSpec> StoreController::MakeSpec(const api::EtcdBackupStore& store,
   spec.placement = runner_.MakeSpec({}, name, &*cluster).placement;
   model::ReadPodParts(cluster->status.update.served_spec, cluster->spec);
   if (!cluster->spec.image.repository.empty()) {
-    spec.image = model::ResolverImageOf(cluster->spec, api::RepositoryOf(spec.image));
+    spec.image = runner_.ResolverImage(*cluster);
   }
   return spec;
 }

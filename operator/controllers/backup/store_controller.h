@@ -31,9 +31,9 @@ namespace quorate::op::controllers::backup {
 
 class StoreController : public runtime::Reconciler {
  public:
-  // default_repository: of the image for checks; empty: stores are not checked by pods.
+  // If `image` has no repository, stores are not checked by pods.
   StoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                  runtime::EventRecorder& events, std::string default_repository = "",
+                  runtime::EventRecorder& events, model::OperatorImage image = "",
                   api::UserIds default_ids = api::UserIds::kFixed);
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;

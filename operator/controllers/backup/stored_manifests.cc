@@ -15,6 +15,7 @@
 #include "operator/kube/find_object.h"
 #include "operator/model/account_record.h"
 #include "operator/model/defaults_record.h"
+#include "operator/model/served_spec.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -57,7 +58,8 @@ Json ManifestOf(const kube::Resource& resource, const Json& object) {
   return manifest;
 }
 
-Json ManifestOfCluster(api::EtcdCluster cluster) {
+Json ManifestOfCluster(const api::EtcdCluster& written) {
+  api::EtcdCluster cluster = WithApprovedSpec(written);
   api::ClusterSpec& spec = cluster.spec;
   // A new cluster would get the newest defaults, which discard history.
   if (model::DefaultsOf(cluster) != model::Defaults::kSecond) {
@@ -90,8 +92,26 @@ void AddStoreNames(const Json& object, std::set<std::string>& names) {
 
 }  // namespace
 
+api::EtcdCluster WithApprovedSpec(api::EtcdCluster cluster) {
+  const api::UpdateStatus& update = cluster.status.update;
+  const bool may_need_approval = cluster.status.observed_generation != cluster.meta.generation &&
+                                 cluster.spec.update.policy != api::Automation::kAuto;
+  if (update.awaited_approval.empty() && update.failed.empty() && !may_need_approval)
+    return cluster;
+  const api::ClusterSpec written = cluster.spec;
+  model::ReadPodParts(update.served_spec, cluster.spec);
+  // The served spec has an explicit quota, which would no longer follow storage.size.
+  if (api::QuotaBytesOf(written) == api::QuotaBytesOf(cluster.spec))
+    cluster.spec.config.quota_backend = written.config.quota_backend;
+  return cluster;
+}
+
+Json StoredSpecOf(const api::EtcdCluster& cluster) {
+  return ManifestOfCluster(cluster)["spec"];
+}
+
 Result<StoredManifests> MakeStoredManifests(kube::Reader& cached, const api::EtcdCluster& cluster,
-                                            const api::EtcdBackup& backup) {
+                                            const api::BackupSpec& destination) {
   const std::string& ns = cluster.meta.namespace_name;
   std::vector<Json> items;  // the most important first
   items.push_back(ManifestOfCluster(cluster));
@@ -100,8 +120,8 @@ Result<StoredManifests> MakeStoredManifests(kube::Reader& cached, const api::Etc
     if (!schedule.ok() || !backup_plan::Selects(schedule->spec, cluster)) continue;
     items.push_back(ManifestOf(resources::kEtcdBackupSchedules, *object));
   }
-  std::set<std::string> stores;
-  AddStoreNames(api::ToJson(backup), stores);
+  std::set<std::string> stores = {destination.store_ref.name};
+  if (destination.copy_store_ref) stores.insert(destination.copy_store_ref->name);
   for (const Json& item : items) AddStoreNames(item, stores);
   for (const std::string& name : stores) {
     const auto store = TRY(kube::FindObject(cached, resources::kEtcdBackupStores, {ns, name}));

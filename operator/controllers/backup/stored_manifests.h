@@ -20,8 +20,14 @@ struct StoredManifests {
   std::size_t left_out = 0;  // objects that did not fit
 };
 
-// `cluster` has the defaults of its fleet.
+// The cluster without an update that awaits approval or was rolled back.
+api::EtcdCluster WithApprovedSpec(api::EtcdCluster cluster);
+
+// The spec that is stored for the cluster. Here and below, `cluster` has the defaults of its fleet.
+kube::Json StoredSpecOf(const api::EtcdCluster& cluster);
+
+// `destination` names the stores that the manifests go to.
 Result<StoredManifests> MakeStoredManifests(kube::Reader& cached, const api::EtcdCluster& cluster,
-                                            const api::EtcdBackup& backup);
+                                            const api::BackupSpec& destination);
 
 }  // namespace quorate::op::controllers::backup

@@ -1,0 +1,237 @@
+#include "operator/controllers/backup/manifests_controller.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "backup/contract/resolution.h"
+#include "foundation/base/json_text.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/release.h"
+#include "operator/api/truncated_name.h"
+#include "operator/api/validate.h"
+#include "operator/cluster/act/second_store.h"
+#include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/backup/stored_manifests.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/phases.h"
+#include "operator/kube/find_object.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr std::chrono::seconds kManifestsPoll{10};
+// For all clusters together, because an upgrade or a fleet changes many at once.
+constexpr std::size_t kManifestsPodsPerPoll = 10;
+constexpr std::chrono::seconds kManifestsDeadline{180};
+constexpr std::chrono::seconds kManifestsPauseMax{1800};
+
+struct ManifestsTarget {
+  api::BackupSpec stores;
+  std::string folder;     // empty: the store has no data of the cluster
+  std::string completed;  // the time of the newest backup there
+  bool has_running_backup = false;
+};
+
+std::string ManifestsPodName(const std::string& cluster) {
+  return cluster + "-manifests";
+}
+
+// By store. A rebuild reads the folder with the newest data, which may be that of an earlier UID.
+Result<std::map<std::string, ManifestsTarget>> FindManifestsTargets(
+    kube::Reader& cached, const api::EtcdCluster& cluster) {
+  std::map<std::string, ManifestsTarget> targets;
+  std::set<std::string> in_use;
+  for (const auto& schedule : TRY(ListSchedulesOf(cached, cluster)))
+    in_use.insert(schedule.spec.store_ref.name);
+  for (const kube::ObjectPtr& backup :
+       TRY(cached.ListByField(resources::kEtcdBackups, cluster.meta.namespace_name,
+                              kClusterRefField, cluster.meta.name))) {
+    const auto text = [&](const char* pointer) { return kube::Text(*backup, pointer); };
+    if (kube::IsDeleting(*backup) || !api::HadUid(cluster, text("/status/clusterUID"))) continue;
+    const std::string store = text("/spec/storeRef/name");
+    if (kube::Name(*backup) == cluster.status.backup.last_successful_name) in_use.insert(store);
+    ManifestsTarget& target = targets[store];
+    target.has_running_backup |= text("/status/phase") == "Running";
+    if (text("/status/phase") != "Completed" || text("/status/completionTime") < target.completed)
+      continue;
+    target.completed = text("/status/completionTime");
+    const std::string location = text("/status/location");
+    target.folder = location.substr(0, location.rfind('/'));
+    target.stores.store_ref.name = store;
+    const std::string copy = text("/spec/copyStoreRef/name");
+    target.stores.copy_store_ref = copy.empty() ? std::nullopt : std::optional(api::LocalRef{copy});
+  }
+  if (const auto& archive = cluster.spec.archive) {
+    in_use.insert(archive->store_ref.name);
+    ManifestsTarget& target = targets[archive->store_ref.name];
+    target.folder = cluster.meta.namespace_name + "/" + cluster.meta.name + "/" + cluster.meta.uid;
+    target.stores.store_ref = archive->store_ref;
+    if (archive->copy_store_ref) target.stores.copy_store_ref = archive->copy_store_ref;
+  }
+  std::erase_if(targets, [&](const auto& target) {
+    return target.second.folder.empty() || !in_use.contains(target.first);
+  });
+  return targets;
+}
+
+// nullopt: there is none, or it cannot be used, which the backup or the archive reports.
+Result<std::optional<api::BackupStoreSpec>> FindManifestsCopy(kube::Reader& cached,
+                                                              const std::string& ns,
+                                                              const api::BackupSpec& refs) {
+  std::optional<api::BackupStoreSpec> copy;
+  if (!refs.copy_store_ref) return copy;
+  std::vector<api::EtcdBackupStore> stores;
+  for (const std::string& name : {refs.store_ref.name, refs.copy_store_ref->name}) {
+    const auto object = TRY(kube::FindObject(cached, resources::kEtcdBackupStores, {ns, name}));
+    if (!object) return copy;
+    stores.push_back(TRY(api::FromJson<api::EtcdBackupStore>(*object)));
+    if (!api::Validate(stores.back()).empty()) return copy;
+  }
+  if (TRY(act::FindObstacle(stores[0], stores[1], cached)).empty()) copy = stores[1].spec;
+  return copy;
+}
+
+// Of a cluster or a pod, by store.
+std::map<std::string, std::string> StoredDigestsOf(const Json& object) {
+  std::map<std::string, std::string> digests;
+  const Json record = ParseJson(kube::Annotation(object, kLabelStoresManifests));
+  if (!record.is_object()) return digests;
+  for (const auto& [store, digest] : record.items()) {
+    if (digest.is_string()) digests[store] = digest.get<std::string>();
+  }
+  return digests;
+}
+
+// Only a current status tells whether the spec is valid and approved.
+bool ServesItsSpec(const api::EtcdCluster& cluster, const Json& object) {
+  return IsServing(cluster) && !cluster.meta.deleted && !cluster.spec.paused &&
+         cluster.spec.replicas > 0 && !api::AwaitsAdoption(cluster) &&
+         cluster.status.observed_generation == cluster.meta.generation &&
+         kube::Text(object, "/status/phase") != "InvalidSpec";
+}
+
+}  // namespace
+
+ManifestsController::ManifestsController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                                         runtime::EventRecorder& events, model::OperatorImage image,
+                                         api::UserIds default_ids)
+    : live_(live),
+      cached_(cached),
+      clock_(clock),
+      events_(events),
+      runner_(live, cached, events, std::move(image), default_ids) {}
+
+Result<Requeue> ManifestsController::Reconcile(const kube::ObjectRef& ref) {
+  const auto object = TRY(kube::FindObject(cached_, resources::kEtcdClusters, ref));
+  if (!object) return Requeue{};
+  const auto cluster = ReadCluster(cached_, *object);
+  if (!cluster.ok()) return Requeue{};  // the cluster's own controller reports it
+  const Job job = TRY(runner_.FindCached(cluster->meta, ManifestsPodName(ref.name),
+                                         std::string(kLabelStoresManifests) + "=" + ref.name));
+  if (job.exists()) {
+    TRY(Finish(*object, job));
+    return Requeue{kManifestsPoll};
+  }
+  if (!ServesItsSpec(*cluster, *object)) return Requeue{};
+  auto stored = StoredDigestsOf(*object);
+  Requeue requeue;
+  for (const auto& [store, target] : TRY(FindManifestsTargets(cached_, *cluster))) {
+    std::string digest =
+        api::ShortHash(DumpJson(Json::array({store, target.folder, StoredSpecOf(*cluster)})));
+    if (stored[store] == digest) continue;
+    requeue = {kManifestsPoll};
+    // When it ends, a backup stores the manifests that it started with. So this has to be repeated.
+    if (target.has_running_backup) digest += "-provisional";
+    if (stored[store] == digest || !Admit(digest)) continue;
+    TRY(Start(*cluster, target.stores, target.folder, digest));
+    break;
+  }
+  return requeue;
+}
+
+bool ManifestsController::Admit(const std::string& digest) {
+  const MutexLock lock(mutex_);
+  const auto now = clock_.Now();
+  while (!starts_.empty() && starts_.front() + kManifestsPoll <= now) starts_.pop_front();
+  if (starts_.size() >= kManifestsPodsPerPoll) return false;
+  std::erase_if(backoffs_,
+                [&](const auto& one) { return one.second.until + kManifestsPauseMax < now; });
+  Backoff& backoff = backoffs_[digest];
+  if (now < backoff.until) return false;
+  backoff.pause = std::clamp(backoff.pause * 2, kManifestsPoll, kManifestsPauseMax);
+  backoff.until = now + backoff.pause;
+  starts_.push_back(now);
+  return true;
+}
+
+Status ManifestsController::Start(const api::EtcdCluster& cluster, const api::BackupSpec& stores,
+                                  const std::string& folder, const std::string& digest) {
+  const api::EtcdCluster approved = WithApprovedSpec(cluster);
+  const std::string& store = stores.store_ref.name;
+  JobSpec spec =
+      runner_.MakeSpec(api::ToJson(cluster), ManifestsPodName(cluster.meta.name), &approved);
+  // An older quoratectl lacks the command.
+  if (api::ReleaseOf(approved.spec.version) < api::Release{0, 5, 0})
+    spec.image = runner_.MakeSpec(spec.owner, spec.name, nullptr).image;
+  spec.command = {backup_contract::kSaveManifestsCommand, folder};
+  spec.environment[backup_contract::kManifestsVariable] =
+      TRY(MakeStoredManifests(cached_, cluster, stores)).list;
+  spec.second_store = TRY(FindManifestsCopy(cached_, cluster.meta.namespace_name, stores));
+  spec.deadline = kManifestsDeadline;
+  spec.labels[kLabelStoresManifests] = cluster.meta.name;
+  spec.annotations[kLabelStoresManifests] = DumpJson(Json::object({{store, digest}}));
+  const Job job = TRY(runner_.Start(spec, store));
+  const auto* blocked = job.As<JobBlocked>();
+  if (blocked != nullptr && blocked->cause != JobBlocked::Cause::kTerminating)
+    Warn(spec.owner, store, blocked->message);
+  return {};
+}
+
+Status ManifestsController::Finish(const Json& cluster, const Job& job) {
+  if (job.As<JobBlocked>() != nullptr) return {};
+  std::optional<std::string> failure;
+  if (const auto* failed = job.As<JobFailed>()) failure = failed->message;
+  if (const auto* running = job.As<JobRunning>()) {
+    // The pod's own deadline does not count while it waits for a node.
+    const auto created = api::ParseTime(kube::Text(job.pod, "/metadata/creationTimestamp"));
+    if (created && clock_.WallNow() < *created + kManifestsDeadline) return {};
+    failure = "pod " + kube::Name(job.pod) + " has not finished" +
+              (running->problem.empty() ? "" : ": " + running->problem);
+  }
+  auto stored = StoredDigestsOf(cluster);
+  for (const auto& [store, digest] : StoredDigestsOf(job.pod)) {
+    if (failure) {
+      stored.erase(store);  // the pod may have written its version all the same
+      Warn(cluster, store, *failure);
+    } else if (stored[store] != digest) {
+      // The spec may return to the previous one, which must not wait then.
+      const MutexLock lock(mutex_);
+      backoffs_.erase(std::exchange(stored[store], digest));
+    }
+  }
+  if (stored != StoredDigestsOf(cluster)) {
+    Json patch;
+    patch["metadata"]["uid"] = kube::Uid(cluster);
+    patch["metadata"]["annotations"][kLabelStoresManifests] = DumpJson(Json(stored));
+    const auto done = live_.Patch(resources::kEtcdClusters, kube::RefOf(cluster),
+                                  kube::PatchType::kMerge, patch, {});
+    if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  }
+  return runner_.Delete(job);
+}
+
+void ManifestsController::Warn(const Json& cluster, const std::string& store,
+                               const std::string& cause) {
+  events_.Record(cluster, runtime::EventType::kWarning, "ManifestsIncomplete", "Backup",
+                 "the current spec could not be saved in EtcdBackupStore " + store +
+                     ", so a rebuild may use an older one; retrying: " + cause);
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,63 @@
+// ManifestsController: stores a cluster's manifests again whenever its approved spec changes, so
+// that a rebuild does not combine the newest data with the spec of the last backup.
+//
+// A short pod writes them to each store that has the cluster's archive or recent backups. An
+// annotation of the cluster records which spec each store has. Other objects trigger nothing,
+// because a tool that deletes a release may delete its users and schedules first.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one cluster.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <string>
+
+#include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "operator/api/backup_kinds.h"
+#include "operator/controllers/backup/job_runner.h"
+#include "operator/model/operator_image.h"
+#include "operator/runtime/controller.h"
+
+namespace quorate::op::controllers::backup {
+
+// As a label of the pod, the cluster's name. As an annotation of the cluster, a JSON object with a
+// digest for each store; and of the pod, its entry for that object.
+inline constexpr const char* kLabelStoresManifests = "quorate.dev/stored-manifests";
+
+class ManifestsController : public runtime::Reconciler {
+ public:
+  ManifestsController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                      runtime::EventRecorder& events, model::OperatorImage image,
+                      api::UserIds default_ids);
+
+  // `ref` names an EtcdCluster.
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  struct Backoff {
+    io::Clock::Instant until;
+    std::chrono::seconds pause{0};
+  };
+
+  // Whether a pod for this digest may start now. If so, counts the attempt.
+  bool Admit(const std::string& digest);
+  Status Start(const api::EtcdCluster& cluster, const api::BackupSpec& stores,
+               const std::string& folder, const std::string& digest);
+  // Records the result and deletes the pod, once it has ended.
+  Status Finish(const kube::Json& cluster, const Job& job);
+  void Warn(const kube::Json& cluster, const std::string& store, const std::string& cause);
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  JobRunner runner_;
+  Mutex mutex_;
+  std::map<std::string, Backoff> backoffs_ QUORATE_GUARDED_BY(mutex_);  // by digest
+  std::deque<io::Clock::Instant> starts_ QUORATE_GUARDED_BY(mutex_);    // the recent ones
+};
+
+}  // namespace quorate::op::controllers::backup
