@@ -70,8 +70,15 @@ bool Archiver::IsLockedOut() const {
   return denial_ && !denial_->fatal.ok();
 }
 
-bool Archiver::Stopping(milliseconds wait) const {
-  return IsLockedOut() || hooks_.interrupted(wait);
+bool Archiver::Stopping(milliseconds wait) {
+  if (IsLockedOut()) return true;
+  if (!hooks_.interrupted(wait)) return false;
+  if (!due_.stop) {
+    due_.stop = clock_.Now() + options_.stop_delay;
+    due_.store = {};  // the process may be killed before the delay is over
+  }
+  const bool has_failed = wait.count() > 0;
+  return has_failed || clock_.Now() >= *due_.stop;
 }
 
 std::string Archiver::LinePath() const {

@@ -57,6 +57,8 @@ struct ArchiveOptions {
   StorePool* pool = nullptr;  // borrowed; as in SurveyOptions
   bool sealed_only = false;   // restores refuse unencrypted data, so it is not advertised
   std::string manifests{};    // see cluster_manifests.h
+  // After an interruption, the archiver follows the cluster for this long, or until that fails.
+  std::chrono::milliseconds stop_delay{0};
 };
 
 struct ArchiveProgress {
@@ -108,6 +110,7 @@ class Archiver {
   struct Schedule {
     io::Clock::Instant store;
     io::Clock::Instant check;
+    std::optional<io::Clock::Instant> stop;  // set by the first interruption
     io::Clock::Instant heartbeat;
   };
 
@@ -120,7 +123,7 @@ class Archiver {
   snapshot::ArchiveTime Now() const;
   bool IsLockedOut() const;
   // Waits up to this time. Returns true if the archiver must stop.
-  bool Stopping(std::chrono::milliseconds wait) const;
+  bool Stopping(std::chrono::milliseconds wait);
   std::string LinePath() const;
   // Finds the line and the position in it. Returns the newest backup of the current timeline.
   Result<std::optional<snapshot::Entry>> Locate(const ClusterState& state);

@@ -25,6 +25,8 @@ using std::chrono::milliseconds;
 
 // How long a stopping archiver waits for its last changes to reach the second store.
 constexpr std::chrono::seconds kFinalCopyTimeout{5};
+// Members that are told to stop accept writes while they drain their clients.
+constexpr std::chrono::seconds kMemberShutdownTime{5};
 
 struct ArchiveFlags {
   std::chrono::nanoseconds interval = std::chrono::seconds(10);
@@ -127,6 +129,8 @@ Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags&
                        backup::archive::ArchiveOptions& options) {
   options.timelines = TRY(run.Timelines());
   options.manifests = run.Variable(backup_contract::kManifestsVariable);
+  if (run.Variable(backup_contract::kFollowShutdownVariable) == "true")
+    options.stop_delay = kMemberShutdownTime;
   options.key = TRY(run.NewKey());
   options.find_key = KeysOf(session, flags);
   options.sealed_only = run.Keys().sealed_only();

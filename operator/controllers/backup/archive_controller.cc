@@ -24,7 +24,7 @@ using runtime::EventType;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr std::chrono::seconds kArchivePollInterval{60};
+constexpr std::chrono::seconds kArchivePollInterval{20};
 // How often a report without a significant change is written to the pod.
 constexpr std::chrono::minutes kArchiveWriteInterval{10};
 constexpr std::chrono::seconds kArchiveFirstPoll{5};
@@ -45,6 +45,11 @@ std::string EndIn(const std::string& report) {
              : "";
 }
 
+Result<bool> HasMemberPods(kube::Reader& cached, const api::EtcdCluster& cluster) {
+  const std::string selector = std::string(api::kLabelCluster) + "=" + cluster.meta.name;
+  return !TRY(cached.List(resources::kPods, cluster.meta.namespace_name, selector)).empty();
+}
+
 std::string ArchiveSettingsOf(const Json& pod) {
   return kube::Annotation(pod, kAnnotationArchiveSettings);
 }
@@ -52,13 +57,13 @@ std::string ArchiveSettingsOf(const Json& pod) {
 }  // namespace
 
 ArchiveController::ArchiveController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                                     runtime::EventRecorder& events, std::string default_repository,
+                                     runtime::EventRecorder& events, model::OperatorImage image,
                                      api::UserIds default_ids, PollArchiver poll)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
-      runner_(live, cached, events, std::move(default_repository), default_ids),
+      runner_(live, cached, events, std::move(image), default_ids),
       poll_(std::move(poll)) {}
 
 Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
@@ -89,6 +94,10 @@ Result<Requeue> ArchiveController::SyncPod(const api::EtcdCluster& cluster, std:
     events_.Record(api::ToJson(cluster), EventType::kWarning, kArchiveBlocked, "Archive", blocker);
     return Requeue{kArchiveBlockedRetry};  // a running pod is left alone
   }
+  // The members of a cluster that is being deleted or hibernated accept writes until they stop.
+  const bool is_stopping = cluster.meta.deleted || cluster.spec.replicas == 0;
+  if (is_stopping && job.As<JobRunning>() != nullptr && TRY(HasMemberPods(cached_, cluster)))
+    return Requeue{kArchiveAfterDeletion};
   if (!wanted) return Delete(job);
   if (!job.exists()) return Create(cluster, *wanted, blocker);
   if (job.As<JobBlocked>() != nullptr) return Requeue{kArchiveAfterDeletion};

@@ -2,7 +2,7 @@
 //
 // A running EtcdCluster with spec.archive has one such pod. The pod is re-created when it exits or
 // its settings change, and deleted when the field is removed. The controller polls its progress
-// about once a minute. archive_reports.h describes where the report is kept, and archive_summary.h
+// every 20 seconds. archive_reports.h describes where the report is kept, and archive_summary.h
 // what it means.
 //
 // Ownership: borrows everything.
@@ -31,11 +31,11 @@ class ArchiveController : public runtime::Reconciler {
  public:
   // If `poll` is empty, no pod is ever polled.
   ArchiveController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                    runtime::EventRecorder& events, std::string default_repository,
+                    runtime::EventRecorder& events, model::OperatorImage image,
                     api::UserIds default_ids, PollArchiver poll = {});
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
-  const ArchiveReports& reports() const { return reports_; }
+  ArchiveReports& reports() { return reports_; }
 
  private:
   // Sets `blocker` to why the desired pod cannot be created, if so. REQUIRES: spec.archive is set.

@@ -61,6 +61,9 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   // new pod.
   pod["spec"]["containers"][0]["command"].push_back(
       contract::Argument(contract::kEndpointsFlag, EndpointsOf(cluster)));
+  // Nor is this, so that upgrading the operator restarts no archiver.
+  pod["spec"]["containers"][0]["env"].push_back(
+      {{"name", contract::kFollowShutdownVariable}, {"value", "true"}});
   meta["annotations"][kAnnotationArchiveSettings] = ToHex(std::string_view(digest)).substr(0, 16);
   return pod;
 }

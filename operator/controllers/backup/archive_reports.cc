@@ -41,16 +41,25 @@ void ArchiveReports::SetBlocker(const kube::ObjectRef& cluster, std::string bloc
   blockers_[kube::ToString(cluster)] = std::move(blocker);
 }
 
+void ArchiveReports::SetBaseBackupBlocker(const kube::ObjectRef& cluster, std::string blocker) {
+  const MutexLock lock(mutex_);
+  base_blockers_[kube::ToString(cluster)] = std::move(blocker);
+}
+
 void ArchiveReports::ForgetBlocker(const kube::ObjectRef& cluster) {
   const MutexLock lock(mutex_);
   blockers_.erase(kube::ToString(cluster));
+  base_blockers_.erase(kube::ToString(cluster));
 }
 
 std::string ArchiveReports::BlockerOf(const api::EtcdCluster& cluster) const {
   const kube::ObjectRef ref{cluster.meta.namespace_name, cluster.meta.name};
   const MutexLock lock(mutex_);
   const auto found = blockers_.find(kube::ToString(ref));
-  if (found != blockers_.end()) return found->second;
+  if (found != blockers_.end()) {
+    const auto base = base_blockers_.find(found->first);
+    return found->second.empty() && base != base_blockers_.end() ? base->second : found->second;
+  }
   const api::Condition* before = status::FindCondition(cluster.status.conditions, "BackupHealthy");
   return before != nullptr && before->reason == kArchiveBlocked ? before->message : "";
 }

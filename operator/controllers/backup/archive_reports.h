@@ -1,6 +1,6 @@
 // ArchiveReports: the latest status report of each archive pod, or why there can be no such pod.
 //
-// ArchiveController polls every pod once a minute and keeps the reports here. A report is written
+// ArchiveController polls every pod regularly and keeps the reports here. A report is written
 // to the pod's annotations only if it has changed significantly, or after ten minutes, so that
 // 1,000 archives do not cost the API server 1,000 writes a minute. After a restart of the operator,
 // those annotations are all that is known until the pods have been polled again.
@@ -32,6 +32,8 @@ class ArchiveReports {
 
   // Records why the pod that spec.archive describes cannot be created; "" if nothing prevents it.
   void SetBlocker(const kube::ObjectRef& cluster, std::string blocker);
+  // The same for the EtcdBackup that the archive needs as its base.
+  void SetBaseBackupBlocker(const kube::ObjectRef& cluster, std::string blocker);
   // For a cluster that is deleted or has no archive.
   void ForgetBlocker(const kube::ObjectRef& cluster);
   // If nothing was recorded since the operator started, returns what the cluster's status says.
@@ -46,6 +48,7 @@ class ArchiveReports {
   mutable Mutex mutex_;
   std::map<std::string, Report> reports_ QUORATE_GUARDED_BY(mutex_);
   std::map<std::string, std::string> blockers_ QUORATE_GUARDED_BY(mutex_);  // by cluster
+  std::map<std::string, std::string> base_blockers_ QUORATE_GUARDED_BY(mutex_);
 };
 
 // Whether `text` differs from `before` in more than the progress of the archive.

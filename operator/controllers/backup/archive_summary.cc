@@ -19,7 +19,7 @@ namespace {
 
 using kube::Json;
 
-// How far the archive may lag before that is a problem. The pod is polled once a minute, and
+// How far the archive may lag before that is a problem. The pod is polled regularly, and
 // re-created once a day.
 constexpr std::chrono::minutes kArchiveLagMax{5};
 // The same, by the archiver's own clock, while it reports an error or revisions that it lacks.
@@ -154,6 +154,14 @@ bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
   return branched && *branched <= now + kClockAheadMax && now - *branched <= kArchiveLagMax;
 }
 
+// Whether the archiver has reached the new timeline, and has been failing on it for too long.
+bool FailsOnNewTimeline(const Json& report, const api::EtcdCluster& cluster, api::Time now) {
+  const api::Duration interval = cluster.spec.archive->interval;
+  return !kube::Text(report, contract::Pointer(contract::kProblemField)).empty() &&
+         FollowsCurrentTimeline(report, cluster) && ReportsLag(report, interval) &&
+         model::BranchTimeOf(cluster) < now - interval - kArchiveKnownLagMax;
+}
+
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.
 std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
   const auto& latest = cluster.status.backup.latest_recoverable_time;
@@ -210,7 +218,8 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   summary.problem = ArchiveProblemOf(summary, report, has_base, now, cluster);
   const std::string wrong_copy = SummarizeCopy(cluster, *pod, report, backups, now, summary);
   if (summary.problem.empty()) summary.problem = wrong_copy;
-  if (IsStartingTimeline(cluster, now)) summary.problem.clear();
+  if (IsStartingTimeline(cluster, now) && !FailsOnNewTimeline(report, cluster, now))
+    summary.problem.clear();
   UseNewestRange(report, has_base, summary);
   // There is no restore point without a base backup, or before the archive has caught up with it.
   if (!summary.first || summary.latest < summary.first) {

@@ -61,7 +61,7 @@ Result<bool> HasRoomForBaseBackup(kube::Reader& cached, const std::string& ns) {
 
 BaseBackupController::BaseBackupController(kube::Client& live, kube::Reader& cached,
                                            io::Clock& clock, runtime::EventRecorder& events,
-                                           const ArchiveReports& archives)
+                                           ArchiveReports& archives)
     : live_(live), cached_(cached), clock_(clock), events_(events), archives_(archives) {}
 
 Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
@@ -93,7 +93,9 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   input.archive_lacked_base = TRY(ReadArchiverReport(input));
   const BaseBackupDecision decision = DecideBaseBackups(input);
   const bool may_start = !decision.can_wait || TRY(HasRoomForBaseBackup(cached_, ref.ns));
-  if (decision.create && may_start) TRY(Create(*object, *decision.create));
+  std::string refusal;
+  if (decision.create && may_start) refusal = TRY(Create(*object, *decision.create));
+  if (cluster->spec.archive) archives_.SetBaseBackupBlocker(ref, refusal);
   TRY(Delete(decision.expired));
   return Requeue{kBaseBackupPollInterval};
 }
@@ -116,14 +118,23 @@ Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
   return std::optional<api::Time>();
 }
 
-Status BaseBackupController::Create(const Json& cluster, const api::EtcdBackup& backup) {
+Result<std::string> BaseBackupController::Create(const Json& cluster,
+                                                 const api::EtcdBackup& backup) {
   const auto created = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
-  if (!created.ok()) return kube::IsAlreadyExists(created.error()) ? Status() : created.error();
+  if (!created.ok()) {
+    const kube::Reason reason = kube::ReasonOf(created.error());
+    if (reason == kube::Reason::kAlreadyExists) return std::string();
+    if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid)
+      return created.error();
+    std::string refusal = "the API server rejected the base backup: " + created.error().message;
+    events_.Record(cluster, runtime::EventType::kWarning, "BackupFailed", "Backup", refusal);
+    return refusal;
+  }
   events_.Record(cluster, runtime::EventType::kNormal, "BaseBackup", "Backup",
                  "created EtcdBackup " + backup.meta.name + ", because EtcdBackupStore " +
                      backup.spec.store_ref.name +
                      " has no backup from which the current data can be restored");
-  return {};
+  return std::string();
 }
 
 Status BaseBackupController::Delete(const std::vector<api::EtcdBackup>& expired) {

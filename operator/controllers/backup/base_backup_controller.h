@@ -17,7 +17,7 @@ namespace quorate::op::controllers::backup {
 class BaseBackupController : public runtime::Reconciler {
  public:
   BaseBackupController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                       runtime::EventRecorder& events, const ArchiveReports& archives);
+                       runtime::EventRecorder& events, ArchiveReports& archives);
 
   // `ref` names an EtcdCluster.
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
@@ -25,14 +25,15 @@ class BaseBackupController : public runtime::Reconciler {
  private:
   // The value for input.archive_lacked_base.
   Result<std::optional<api::Time>> ReadArchiverReport(const BaseBackupInput& input);
-  Status Create(const kube::Json& cluster, const api::EtcdBackup& backup);
+  // Returns why the API server has refused the backup; "": it has not.
+  Result<std::string> Create(const kube::Json& cluster, const api::EtcdBackup& backup);
   Status Delete(const std::vector<api::EtcdBackup>& expired);
 
   kube::Client& live_;
   kube::Reader& cached_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  const ArchiveReports& archives_;
+  ArchiveReports& archives_;
 };
 
 }  // namespace quorate::op::controllers::backup

@@ -331,8 +331,8 @@ TEST_F(ResolverTest, ChangedUsersNeedABaseBackupAlsoAfterARestartOfTheArchiver) 
 
 TEST_F(ResolverTest, ManifestsAreStoredOncePerVersionAndKey) {
   const auto read = [&](snapshot::ArchiveTime time) {
-    return archive::ReadManifests(world_.store, BackupWorld::kFolder, time, world_.options.find_key,
-                                  true);
+    return archive::ReadManifests(world_.store, {BackupWorld::kFolder}, time,
+                                  world_.options.find_key, true);
   };
   world_.options.manifests = R"({"kind":"List"})";
   Archive(0);
@@ -343,8 +343,42 @@ TEST_F(ResolverTest, ManifestsAreStoredOncePerVersionAndKey) {
   const auto versions = *world_.store.List("ns/db/u/manifests/");
   ASSERT_EQ(versions.size(), 2U);
   EXPECT_THAT(world_.bucket.objects.at(versions[1].key), Not(HasSubstr("List")));
-  EXPECT_EQ(*read(world_.Now()), world_.options.manifests);
+  EXPECT_EQ(read(world_.Now())->value().json, world_.options.manifests);
   EXPECT_EQ(read({}).error().reason, "NotEncrypted");
+}
+
+TEST_F(ResolverTest, AClusterWithoutManifestsHasThoseOfItsNearestAncestor) {
+  const auto rebuild = [&](const std::string& uid, const std::string& manifests) {
+    RestoreTo(world_.cluster.current().revision(), world_.cluster.eras().size() - 1);
+    world_.announced = {world_.announced.back()};
+    world_.options.cluster_uid = uid;
+    world_.options.manifests = manifests;
+    Archive(1);
+    const auto resolved =
+        restore::Resolve(world_.store, "ns/db", {}, {{world_.keys_disk, "", true}});
+    return archive::ReadManifests(world_.store, resolved->ancestry, world_.Now(), {}, false)
+        ->value()
+        .json;
+  };
+  world_.options.manifests = R"({"of":"u"})";
+  Archive(0);
+  EXPECT_EQ(rebuild("v", ""), R"({"of":"u"})");
+  EXPECT_EQ(rebuild("w", R"({"of":"w"})"), R"({"of":"w"})");
+  EXPECT_EQ(rebuild("x", ""), R"({"of":"w"})");
+  EXPECT_EQ(rebuild("y", ""), R"({"of":"w"})");
+}
+
+TEST_F(ResolverTest, SaveManifestsNeedsAList) {
+  EXPECT_THAT(Command({"save-manifests", "ns/db/u"}), HasSubstr("InvalidArguments"));
+  variables_[backup_contract::kManifestsVariable] = R"({"items":[]})";
+  EXPECT_THAT(Command({"save-manifests", "ns/db/u"}), HasSubstr(R"("ok":true)"));
+}
+
+TEST_F(ResolverTest, AnArchiverThatIsStoppedWithItsMembersStoresTheirLastWrites) {
+  world_.options.stop_delay = std::chrono::minutes(1);
+  world_.Play({[&] { world_.archiver_off = true; }, [&] { world_.Write(3); },
+               [&] { world_.cluster.Stop(); }, [] {}});
+  ExpectNewestIsRestored();
 }
 
 TEST_F(ResolverTest, OnlyTheManifestsOfADeletedClusterKeepEarlierSchedules) {

@@ -224,7 +224,7 @@ TEST_F(ArchivePodTest, TheStatusTellsAnArchiveThatKeepsUpFromAStalledOne) {
   EXPECT_FALSE(last(false).archive_current);
 }
 
-TEST_F(ArchivePodTest, ItsReportIsPolledOnceAMinuteAndKeptOnThePod) {
+TEST_F(ArchivePodTest, ItsReportIsPolledAtIntervalsAndKeptOnThePod) {
   Reconcile();
   RunPod();
   Answer(5, minutes(0));
@@ -389,6 +389,53 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
     object["metadata"]["annotations"].update(Json(forked.meta.annotations));
   });
   EXPECT_NE(Summary({Full(20)}).problem, "") << "a branch time in the future hides nothing";
+}
+
+TEST_F(ArchivePodTest, AnOutageOfTheStoreIsReportedAlsoRightAfterARestore) {
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+    api::EtcdCluster forked;
+    model::Fork(forked, "Undo", std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
+  });
+  Reconcile();
+  RunPod();
+  Report({{"problem", "no leader"}, {"lagSeconds", 89}, {"timeline", "initial"}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "") << "this pod is about to be replaced";
+  Report({{"problem", "connection refused"}, {"lagSeconds", 89}});
+  EXPECT_TRUE(Summary({Full(20)}).problem.ends_with(": connection refused"));
+}
+
+TEST_F(ArchivePodTest, ABaseBackupThatAQuotaRefusesMakesBackupsUnhealthy) {
+  backup::BaseBackupController bases(client_, client_, clock_, events_, archives_.reports());
+  Reconcile();
+  RunPod();
+  Report(Json::object());
+  sim::KubeApi::Fault quota;
+  quota.method = "POST";
+  quota.target_part = "/etcdbackups";
+  quota.status = 403;
+  quota.reason = "Forbidden";
+  api_.Inject(quota);
+  ASSERT_TRUE(bases.Reconcile({"default", "a"}).ok());
+  EXPECT_TRUE(Health().problem.starts_with("the API server rejected the base backup: "));
+  api_.ClearFaults();
+  Run(bases, "a");
+  EXPECT_EQ(Health().problem, "");
+}
+
+TEST_F(ArchivePodTest, ThePodStaysUntilTheLastMemberHasStopped) {
+  Reconcile();
+  RunPod();
+  Json member = Make(resources::kPods, "a-1");
+  member["metadata"]["labels"]["quorate.dev/cluster"] = "a";
+  api_.Put(resources::kPods, member);
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"},
+              [](Json& object) { object["spec"]["replicas"] = 0; });
+  Reconcile();
+  EXPECT_FALSE(Pod().is_null());
+  api_.Remove(resources::kPods, {"default", "a-1"});
+  Reconcile();
+  EXPECT_TRUE(Pod().is_null());
 }
 
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {

@@ -79,7 +79,7 @@ class RestorableTest : public BackupTest {
   }
   // Completes and verifies the base backup that the operator takes now; false if it takes none.
   bool TakesBaseBackup() {
-    const backup::ArchiveReports reports;
+    backup::ArchiveReports reports;
     backup::BaseBackupController bases(client_, client_, clock_, events_, reports);
     clock_.Advance(std::chrono::minutes(20));
     Run(bases, "a");
