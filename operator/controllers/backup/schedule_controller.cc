@@ -10,6 +10,7 @@
 #include "operator/api/validate.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/needed_backups.h"
+#include "operator/controllers/kept_object.h"
 #include "operator/controllers/kstatus.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/outcome_record.h"
@@ -52,6 +53,10 @@ Result<Requeue> ScheduleController::Reconcile(const ObjectRef& ref) {
   if (!read) return Requeue{};
   api::EtcdBackupSchedule& schedule = *read;
   if (schedule.meta.deleted) return Requeue{};
+  if (TRY(SyncKeptObject(live_, cached_, events_, resources::kEtcdBackupSchedules, schedule.meta,
+                         schedule.spec.cluster_ref.name))) {
+    return Requeue{};
+  }
   const auto violations = api::Validate(schedule);
   if (!violations.empty()) return Refused(schedule, "InvalidSpec", api::Describe(violations));
   const auto zone = ZoneOf(schedule);
