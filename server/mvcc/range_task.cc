@@ -233,6 +233,7 @@ Result<bool> RangeTask::PrepareRows(ReadBudget& budget) {
 Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes) {
   if (!TRY(PrepareRows(budget))) return false;
   reader_->set_ahead_bytes(ahead_bytes);
+  if (!out.is_reserved()) reader_->PassCachedRecords();
   TRY(TakeBatches(budget, out));
   while (unselected_rows() > 0 || has_listed_rows() || !reader_->empty()) {
     TRY(SelectRows(budget, out));
@@ -249,7 +250,7 @@ Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_b
 }
 
 Status RangeTask::TakeBatches(ReadBudget& budget, Rope& out) {
-  while (reader_->ready() && TRY(reader_->Await(budget))) out.Append(reader_->Take());
+  while (reader_->ready() && TRY(reader_->Await(budget))) reader_->TakeInto(out);
   return {};
 }
 

@@ -19,6 +19,7 @@ constexpr std::size_t kBatchesAheadMax = 16;
 constexpr std::size_t kOnLoopBytesMax = std::size_t{64} << 10U;
 constexpr std::size_t kEncodedRowOverhead = 64;  // at most, beyond key and value
 constexpr std::size_t kCacheLookupCost = 2;
+constexpr std::size_t kPassedRowBytesMin = 1024;  // on average; each takes two pieces of a rope
 
 }  // namespace
 
@@ -31,10 +32,17 @@ struct RecordReader::Batch final : Job {
   explicit Batch(const Options& given) : options(given) {}
 
   Status Work() override {
-    Status status = EncodeRows();
+    Status status = passed.empty() ? EncodeRows() : Status();
     source.reset();
     rows.clear();
     return status;
+  }
+
+  void PassRows() {
+    passed.reserve(rows.size());
+    for (Row& row : rows) {
+      if (row.record) passed.push_back(std::move(*row.record));
+    }
   }
 
   Status EncodeRows() {
@@ -79,6 +87,7 @@ struct RecordReader::Batch final : Job {
 
   const Options options;
   std::vector<Row> rows;
+  std::vector<CachedRecord> passed;  // in place of `rows` and `encoded`
   std::shared_ptr<const storage::Reader> source;
   std::size_t stored_bytes = 0;
   std::size_t encoded_bytes_max = 0;
@@ -148,8 +157,12 @@ bool RecordReader::FindInMemory(Batch& batch, ReadBudget& budget) {
 
 void RecordReader::Start(ReadBudget& budget) {
   const auto is_cached = [](const Batch::Row& row) { return row.record.has_value(); };
-  if (!std::ranges::all_of(open_->rows, is_cached))
+  if (!std::ranges::all_of(open_->rows, is_cached)) {
     open_->source = view_ != nullptr ? view_ : store_.SourceFor(budget);
+  } else if (passes_cached_ && open_->stored_bytes >= open_->rows.size() * kPassedRowBytesMin) {
+    open_->PassRows();
+    return started_.emplace_back(std::move(open_))->Run();
+  }
   const std::size_t units = open_->rows.size() * ReadBudget::kRecordCost +
                             open_->stored_bytes / ReadBudget::kBytesPerUnit;
   budget.Start(started_.emplace_back(std::move(open_)), units);
@@ -173,6 +186,15 @@ std::string RecordReader::Take() {
   ahead_bytes_ -= batch->encoded_bytes_max;
   for (auto& [id, record] : batch->fetched) store_.cache_.Add(id, std::move(record));
   return std::move(batch->encoded);
+}
+
+void RecordReader::TakeInto(Rope& out) {
+  CHECK(ready());
+  for (CachedRecord& record : started_.front()->passed) {
+    fields::AppendLength(out.tail(), options_.field, record.size());
+    out.Append(std::move(record));
+  }
+  out.Append(Take());
 }
 
 }  // namespace quorate::server::mvcc

@@ -23,6 +23,7 @@
 #include "foundation/base/result.h"
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/record.h"
+#include "server/mvcc/rope.h"
 #include "server/mvcc/row_list.h"
 #include "server/mvcc/store.h"
 
@@ -43,6 +44,9 @@ class RecordReader {
   RecordReader(Store& store, const Options& options) : store_(store), options_(options) {}
 
   void set_ahead_bytes(std::size_t bytes) { options_.ahead_bytes = bytes; }
+  // From now on, batches of large cached records skip the pool, and the reader of the rope
+  // decompresses them. That saves two copies. REQUIRES: only TakeInto takes the batches.
+  void PassCachedRecords() { passes_cached_ = options_.value_bytes_max == SIZE_MAX; }
   bool full() const;
   void Add(const KeyState& key, ReadBudget& budget);
   void Add(const ListedRow& row, ReadBudget& budget);
@@ -56,6 +60,7 @@ class RecordReader {
   // Returns true when the oldest batch can be taken. REQUIRES: not empty after Flush.
   Result<bool> Await(ReadBudget& budget);
   std::string Take();
+  void TakeInto(Rope& out);
 
  private:
   struct Batch;
@@ -70,6 +75,7 @@ class RecordReader {
   std::shared_ptr<Batch> open_;
   std::vector<std::shared_ptr<Batch>> started_;  // oldest first
   std::size_t ahead_bytes_ = 0;
+  bool passes_cached_ = false;
 };
 
 // The key's record without its value. Counters that the index lacks are 0, and take no bytes.

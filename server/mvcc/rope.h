@@ -1,5 +1,5 @@
 // Rope: the bytes of a response, in pieces, so that the loop need not copy what a reader thread has
-// encoded.
+// encoded. A piece may also be a cached record, which Read decompresses into its caller's buffer.
 //
 // Thread: see ByteSource. Reading frees each piece that it has passed.
 #pragma once
@@ -8,9 +8,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 #include "foundation/base/byte_source.h"
+#include "server/mvcc/cached_record.h"
 
 namespace quorate::server::mvcc {
 
@@ -21,12 +23,14 @@ class Rope final : public ByteSource {
   // Keeps the rope in one piece, for which Append copies its bytes.
   void Reserve(std::size_t bytes);
   void Append(std::string bytes);
+  void Append(CachedRecord record);  // REQUIRES: not reserved
   // Begins a new piece if the tail is long, so that its growth never copies much.
   void SealLongTail();
   void Prepend(std::string bytes);
   // Replaces `count` bytes. REQUIRES: they were appended together.
   void Replace(std::size_t offset, std::size_t count, std::string_view bytes);
 
+  bool is_reserved() const { return is_reserved_; }
   bool is_flat() const { return pieces_.empty(); }
   // Copies nothing if the rope is flat.
   std::string Flatten() &&;
@@ -35,7 +39,12 @@ class Rope final : public ByteSource {
   void Read(std::span<char> out) override;
 
  private:
-  std::vector<std::string> pieces_;  // before the tail
+  using Piece = std::variant<std::string, CachedRecord>;
+
+  static std::size_t SizeOf(const Piece& piece);
+  std::size_t ReadPiece(Piece& piece, std::span<char> out) const;
+
+  std::vector<Piece> pieces_;  // before the tail
   std::size_t piece_bytes_ = 0;
   std::string tail_;
   bool is_reserved_ = false;

@@ -101,6 +101,21 @@ TEST_F(ReaderPoolTest, ASmallReadNeedsThePoolOnlyUntilItIsCached) {
   EXPECT_TRUE(pool_.jobs.empty());
 }
 
+TEST_F(ReaderPoolTest, ACachedListNeedsNoJobAndOutlivesItsRows) {
+  for (int i = 0; i < 100; ++i) Put("m" + Name(i), std::string(6000, static_cast<char>(i)));
+  const RangeQuery query{.key = "m", .range_end = "n"};
+  const std::string expected = store_->Range(query)->body;
+  auto task = store_->StartRange(query).value();
+  Rope body;
+  ReadBudget budget(ReadBudget::kUnlimited, pool_.readers);
+  ASSERT_TRUE(task->Measure(budget).value());
+  ASSERT_TRUE(task->Write(budget, body).value());
+  EXPECT_TRUE(pool_.jobs.empty());
+  task.reset();
+  store_.reset();
+  EXPECT_TRUE(body.ReadAll() == expected);
+}
+
 TEST_F(ReaderPoolTest, ADroppedRangeReleasesTheStoreAndItsJobs) {
   ReadBudget budget(ReadBudget::kUnlimited, pool_.readers);
   EXPECT_FALSE(store_->StartRange({.key = "k", .range_end = "l"}).value()->Step(budget).value());
@@ -178,14 +193,16 @@ TEST_F(ReaderPoolTest, TheFirstCompactionWaitsForThePoolToReadTheHistory) {
 TEST(RopeTest, HasTheBytesOfAStringWithTheSameChanges) {
   for (const std::size_t piece : {1U, 7U, 20'000U, 1'000'000U}) {
     Rope rope;
+    std::string scratch;
     std::string expected;
     for (char letter = 'a'; letter < 'h'; ++letter) {
       const std::size_t place = expected.size();
       const std::string bytes(letter % 3 == 0 ? 10 : 20'000, letter);
       rope.tail() += "?";
       rope.Append(bytes);
+      rope.Append(CachedRecord::Compress(bytes, scratch));
       rope.Replace(place, 1, "12");
-      expected += "12" + bytes;
+      expected.append("12").append(bytes).append(bytes);
     }
     rope.Prepend("head");
     EXPECT_FALSE(rope.is_flat());
