@@ -62,7 +62,7 @@ quorate_slow_test(seeds.disasters QUORATE_SEEDS=150 $<TARGET_FILE:operator_disas
 quorate_slow_test(seeds.backup_histories QUORATE_HISTORIES=10000 $<TARGET_FILE:backup_histories_test>)
 quorate_slow_test(seeds.backup_databases QUORATE_RUNS=1000 $<TARGET_FILE:backup_databases_test>)
 quorate_slow_test(seeds.backup_faults QUORATE_RUNS=5000 $<TARGET_FILE:backup_faults_test>)
-quorate_slow_test(seeds.backup_killed QUORATE_RUNS=80 $<TARGET_FILE:backup_kill_test>)
+quorate_slow_test(seeds.backup_killed QUORATE_RUNS=100 $<TARGET_FILE:backup_kill_test>)
 quorate_slow_test(seeds.state_machine QUORATE_SEEDS=50 $<TARGET_FILE:conformance_test>)
 quorate_slow_test(seeds.requests QUORATE_REQUESTS=50000 $<TARGET_FILE:requests_test> --gtest_filter=RequestsTest.*)
 quorate_slow_test(seeds.command_lines QUORATE_LINES=20000 $<TARGET_FILE:ctl_differential_test>)

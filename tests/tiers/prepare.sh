@@ -16,6 +16,7 @@ shift 2
 for name in "$@"; do
   case $name in
     e2e.gitops) neighbours+=(gitops) ;;
+    e2e.release_deletion) neighbours+=(gitops argo) ;;
     e2e.cert_manager) neighbours+=(cert-manager) ;;
     e2e.prometheus) parts+=(prometheus) ;;
   esac

@@ -119,7 +119,7 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
         restore = [f"{run.args.etcd}/etcdutl", "snapshot", "restore", store / "snapshot.db"]
     else:
         save = [run.args.ctl, "backup", "save", f"--store=dir://{store}"]
-        restore = [run.args.ctl, "backup", "restore", "latest", f"--store=dir://{store}"]
+        restore = [run.args.ctl, "backup", "restore", "latest", f"--store=dir://{store}", "--database-format=quorate"]
     begin = time.monotonic()
     run_program(*save, "--endpoints", f"https://{member.client}", *c.client_flags(), timeout=PHASE_SECONDS_MAX)
     out = {"backup": time.monotonic() - begin, "backup_mb": disk_bytes(store) / 1e6, "later_peak": member.peak_mib()}
@@ -132,7 +132,8 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
     run_program(*restore, *c.identity_flags(member), timeout=PHASE_SECONDS_MAX)
     restored = time.monotonic() - begin
     shutil.rmtree(store)
-    return out | {"restore": restored + c.restart(member)}
+    started = c.restart(member)
+    return out | {"restore_tool": restored, "restore_start": started, "restore": restored + started}
 
 
 def replace_follower(c: Cluster, client: KubeClient) -> Values:

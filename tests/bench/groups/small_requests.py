@@ -56,6 +56,8 @@ def watch_rows(args: Namespace) -> list[Row]:
         Row("watch100_p50", "100 x 1: delivery to all watchers, p50, us", saturated=True),
         Row("watch500", f"20 streams, {args.watchers} watchers each: us of CPU per event"),
         Row("watch500_p50", f"20 x {args.watchers}: delivery to all watchers, p50, us", saturated=True),
+        Row("connections", f"{args.connections:,} connections, 1 watcher each: us of CPU per event"),
+        Row("connections_p50", f"{args.connections:,} connections: delivery to all watchers, p50, us", saturated=True),
     ]
 
 
@@ -63,15 +65,20 @@ def watch(run: Run) -> Values:
     args = run.args
     out: Values = {}
     with run.cluster(3) as c:
-        for name, all_rounds, streams, watchers in (("watch100", 1500, 100, 1), ("watch500", 40, 20, args.watchers)):
-            flags = ("--streams", streams, "--watchers", watchers, "--conns", 9)
+        for name, all_rounds, connections, streams, watchers in (
+                ("watch100", 1500, 9, 100, 1),
+                ("watch500", 40, 9, 20, args.watchers),
+                ("connections", 150, args.connections, args.connections, 1)):
+            flags = ("--streams", streams, "--watchers", watchers, "--conns", connections)
             # A run of a single round gives the cost of opening the watches, which is subtracted.
             before = c.cpu_us()
             bench(args, c.clients, "watch", *flags, "--total", 1)
+            c.settle()  # the members are still closing the connections
             opening = c.cpu_us() - before
             rounds = max(2, int(all_rounds * args.scale))
             before = c.cpu_us()
             answer = bench(args, c.clients, "watch", *flags, "--total", rounds + 1)
+            c.settle()
             spent = max(0, c.cpu_us() - before - opening)
             out[name] = spent / (rounds * streams * watchers)
             out[name + "_p50"] = answer["p50Us"]
