@@ -27,7 +27,7 @@ using runtime::Requeue;
 namespace resources = kube::resources;
 
 constexpr std::chrono::seconds kManifestsPoll{10};
-// For all clusters together, because an upgrade or a fleet changes many at once.
+// For all clusters together, because a fleet changes many at once.
 constexpr std::size_t kManifestsPodsPerPoll = 10;
 constexpr std::chrono::seconds kManifestsDeadline{180};
 constexpr std::chrono::seconds kManifestsPauseMax{1800};
@@ -117,6 +117,45 @@ bool ServesItsSpec(const api::EtcdCluster& cluster, const Json& object) {
          kube::Text(object, "/status/phase") != "InvalidSpec";
 }
 
+std::string ManifestsDigest(const api::EtcdCluster& cluster, const std::string& store,
+                            const ManifestsTarget& target) {
+  return api::ShortHash(DumpJson(Json::array({store, target.folder, StoredSpecOf(cluster)})));
+}
+
+bool LacksSaveManifests(const api::EtcdCluster& cluster) {
+  return cluster.spec.server != api::ServerKind::kQuorate ||
+         api::ReleaseOf(cluster.spec.version) < api::Release{0, 5, 0};
+}
+
+// The first record of a cluster that an older operator has backed up; empty for any other.
+std::map<std::string, std::string> DigestsAtUpgrade(
+    const api::EtcdCluster& cluster, const std::map<std::string, ManifestsTarget>& targets,
+    std::chrono::system_clock::time_point operator_start) {
+  std::map<std::string, std::string> digests;
+  if (cluster.meta.annotations.contains(kLabelStoresManifests) || !LacksSaveManifests(cluster))
+    return digests;
+  for (const auto& [store, target] : targets) {
+    const auto completed = api::ParseTime(target.completed);
+    if (completed && *completed < operator_start)
+      digests[store] = ManifestsDigest(cluster, store, target);
+  }
+  return digests;
+}
+
+// A ReadWriteOnce PVC can be attached only to the node of the pod that is using it.
+Result<bool> IsStoreOnPvc(kube::Reader& cached, const kube::ObjectRef& store) {
+  const auto object = TRY(kube::FindObject(cached, resources::kEtcdBackupStores, store));
+  return object && kube::Find(*object, "/spec/pvc") != nullptr;
+}
+
+// Not required, because the archiver may be absent, and most such PVCs are ReadWriteMany.
+void PreferArchiverNode(const std::string& cluster, Json& placement) {
+  Json term{{"topologyKey", "kubernetes.io/hostname"}};
+  term["labelSelector"]["matchLabels"][std::string(api::kLabelArchive)] = cluster;
+  placement["affinity"]["podAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"] =
+      Json::array({{{"weight", 100}, {"podAffinityTerm", term}}});
+}
+
 }  // namespace
 
 ManifestsController::ManifestsController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
@@ -126,7 +165,8 @@ ManifestsController::ManifestsController(kube::Client& live, kube::Reader& cache
       cached_(cached),
       clock_(clock),
       events_(events),
-      runner_(live, cached, events, std::move(image), default_ids) {}
+      runner_(live, cached, events, std::move(image), default_ids),
+      started_(clock.WallNow()) {}
 
 Result<Requeue> ManifestsController::Reconcile(const kube::ObjectRef& ref) {
   const auto object = TRY(kube::FindObject(cached_, resources::kEtcdClusters, ref));
@@ -140,13 +180,18 @@ Result<Requeue> ManifestsController::Reconcile(const kube::ObjectRef& ref) {
     return Requeue{kManifestsPoll};
   }
   if (!ServesItsSpec(*cluster, *object)) return Requeue{};
+  const auto targets = TRY(FindManifestsTargets(cached_, *cluster));
+  if (const auto first = DigestsAtUpgrade(*cluster, targets, started_); !first.empty()) {
+    TRY(Record(*object, first));
+    return Requeue{kManifestsPoll};
+  }
   auto stored = StoredDigestsOf(*object);
   Requeue requeue;
-  for (const auto& [store, target] : TRY(FindManifestsTargets(cached_, *cluster))) {
-    std::string digest =
-        api::ShortHash(DumpJson(Json::array({store, target.folder, StoredSpecOf(*cluster)})));
+  for (const auto& [store, target] : targets) {
+    std::string digest = ManifestsDigest(*cluster, store, target);
     if (stored[store] == digest) continue;
     requeue = {kManifestsPoll};
+    if (target.has_running_backup && TRY(IsStoreOnPvc(cached_, {ref.ns, store}))) continue;
     // When it ends, a backup stores the manifests that it started with. So this has to be repeated.
     if (target.has_running_backup) digest += "-provisional";
     if (stored[store] == digest || !Admit(digest)) continue;
@@ -177,9 +222,9 @@ Status ManifestsController::Start(const api::EtcdCluster& cluster, const api::Ba
   const std::string& store = stores.store_ref.name;
   JobSpec spec =
       runner_.MakeSpec(api::ToJson(cluster), ManifestsPodName(cluster.meta.name), &approved);
-  // An older quoratectl lacks the command.
-  if (api::ReleaseOf(approved.spec.version) < api::Release{0, 5, 0})
-    spec.image = runner_.MakeSpec(spec.owner, spec.name, nullptr).image;
+  if (LacksSaveManifests(approved)) spec.image = runner_.OperatorsImage(approved);
+  if (cluster.spec.archive && TRY(IsStoreOnPvc(cached_, {cluster.meta.namespace_name, store})))
+    PreferArchiverNode(cluster.meta.name, spec.placement);
   spec.command = {backup_contract::kSaveManifestsCommand, folder};
   spec.environment[backup_contract::kManifestsVariable] =
       TRY(MakeStoredManifests(cached_, cluster, stores)).list;
@@ -216,15 +261,19 @@ Status ManifestsController::Finish(const Json& cluster, const Job& job) {
       backoffs_.erase(std::exchange(stored[store], digest));
     }
   }
-  if (stored != StoredDigestsOf(cluster)) {
-    Json patch;
-    patch["metadata"]["uid"] = kube::Uid(cluster);
-    patch["metadata"]["annotations"][kLabelStoresManifests] = DumpJson(Json(stored));
-    const auto done = live_.Patch(resources::kEtcdClusters, kube::RefOf(cluster),
-                                  kube::PatchType::kMerge, patch, {});
-    if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
-  }
+  if (stored != StoredDigestsOf(cluster)) TRY(Record(cluster, stored));
   return runner_.Delete(job);
+}
+
+Status ManifestsController::Record(const Json& cluster,
+                                   const std::map<std::string, std::string>& digests) {
+  Json patch;
+  patch["metadata"]["uid"] = kube::Uid(cluster);
+  patch["metadata"]["annotations"][kLabelStoresManifests] = DumpJson(Json(digests));
+  const auto done = live_.Patch(resources::kEtcdClusters, kube::RefOf(cluster),
+                                kube::PatchType::kMerge, patch, {});
+  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  return {};
 }
 
 void ManifestsController::Warn(const Json& cluster, const std::string& store,

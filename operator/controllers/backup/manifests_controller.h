@@ -3,7 +3,8 @@
 //
 // A short pod writes them to each store that has the cluster's archive or recent backups. An
 // annotation of the cluster records which spec each store has. Other objects trigger nothing,
-// because a tool that deletes a release may delete its users and schedules first.
+// because a tool that deletes a release may delete its users and schedules first. Nor does an
+// upgrade of the operator: the spec that it finds is only recorded, and the next backup stores it.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one cluster.
@@ -48,6 +49,7 @@ class ManifestsController : public runtime::Reconciler {
                const std::string& folder, const std::string& digest);
   // Records the result and deletes the pod, once it has ended.
   Status Finish(const kube::Json& cluster, const Job& job);
+  Status Record(const kube::Json& cluster, const std::map<std::string, std::string>& digests);
   void Warn(const kube::Json& cluster, const std::string& store, const std::string& cause);
 
   kube::Client& live_;
@@ -55,6 +57,7 @@ class ManifestsController : public runtime::Reconciler {
   io::Clock& clock_;
   runtime::EventRecorder& events_;
   JobRunner runner_;
+  const std::chrono::system_clock::time_point started_;
   Mutex mutex_;
   std::map<std::string, Backoff> backoffs_ QUORATE_GUARDED_BY(mutex_);  // by digest
   std::deque<io::Clock::Instant> starts_ QUORATE_GUARDED_BY(mutex_);    // the recent ones

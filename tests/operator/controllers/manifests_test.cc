@@ -1,6 +1,7 @@
 // The spec that the operator stores between backups.
 #include <gmock/gmock.h>
 
+#include "operator/api/names.h"
 #include "operator/controllers/backup/manifests_controller.h"
 #include "operator/model/served_spec.h"
 #include "tests/operator/controllers/backup_fixture.h"
@@ -101,6 +102,37 @@ TEST_F(StoredSpecTest, AnOlderClusterUsesTheOperatorsImageAndReachesItsSecondSto
   Change(R"({"spec":{"version":"0.4.0","archive":{"copyStoreRef":{"name":"far"}}}})");
   EXPECT_THAT(Save(),
               testing::AllOf(HasSubstr("--to=s3://far"), testing::Not(HasSubstr("quorate:0.4.0"))));
+}
+
+TEST_F(StoredSpecTest, AnUpgradeOfTheOperatorStartsNoPodButTheNextChangeIsStored) {
+  UseArchive();
+  Change(R"({"spec":{"version":"0.4.0"}})");
+  PutBackup("b");
+  Complete("b");
+  clock_.Advance(std::chrono::hours(1));
+  manifests_ = StartOperator();
+  EXPECT_EQ(Save(), "");
+  Change(R"({"spec":{"replicas":5}})");
+  EXPECT_THAT(Save(false), HasSubstr("replicas:5"));
+  manifests_ = StartOperator();
+  EXPECT_THAT(Save(), HasSubstr("replicas:5")) << "a restart is not an upgrade";
+}
+
+TEST_F(StoredSpecTest, ThePodDoesNotCompeteWithABackupOrTheArchiverForAPvc) {
+  api_.Mutate(resources::kEtcdBackupStores, {"default", "s"}, [](Json& store) {
+    store["spec"].erase("s3");
+    store["spec"]["pvc"]["claimName"] = "backups";
+  });
+  api_.Put(resources::kPersistentVolumeClaims, Make(resources::kPersistentVolumeClaims, "backups"));
+  UseArchive();
+  PutBackup("b");
+  Run(backups_, "b");
+  EXPECT_EQ(Save(), "");
+  Complete("b");
+  Run(*manifests_, "a");
+  Json pod = api_.Peek(resources::kPods, {"default", "a-manifests"});
+  EXPECT_THAT(pod["spec"]["affinity"]["podAffinity"].dump(),
+              HasSubstr(std::string(api::kLabelArchive) + R"(":"a")"));
 }
 
 TEST_F(StoredSpecTest, ManyClustersDoNotStartTheirPodsAtOnce) {
