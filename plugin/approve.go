@@ -280,9 +280,12 @@ func (a approval) progressOf(chosen choice, c *cluster) progress {
 	if findChoice(status.Choices, chosen.ID) != nil {
 		return progress{text: "waiting for the operator"}
 	}
+	if c.offersEarlyUndo() {
+		return progress{text: clusterProgress(c) + "; to undo the restore: " + a.command(c.Metadata.Namespace)}
+	}
 	for _, one := range status.Choices {
 		replaces := one.followsLoss() || (one.Action == "Update" && chosen.Action == "Update")
-		if replaces && !c.offersEarlyUndo() && findChoice(a.choices, one.ID) == nil {
+		if replaces && findChoice(a.choices, one.ID) == nil {
 			return progress{err: fmt.Errorf("the approved plan has changed or failed (%s); to choose again: %s",
 				clusterProgress(c), a.command(c.Metadata.Namespace))}
 		}
