@@ -252,7 +252,7 @@ void RegisterFleets(ControlLoops& loops, Controller& cluster, const Controllers&
   loops.MarkOptional(resources::kEtcdFleets);
 }
 
-// The controllers of EtcdTasks, EtcdRestores, archives and base backups.
+// The controllers of EtcdTasks, EtcdRestores, archives, base backups and stored manifests.
 void RegisterErrands(ControlLoops& loops, const Controllers& controllers) {
   kube::Reader& cached = loops.caches();
   Controller& archive = loops.AddController("archive", controllers.archive);
@@ -263,7 +263,13 @@ void RegisterErrands(ControlLoops& loops, const Controllers& controllers) {
   Controller& base_backup = loops.AddController("base-backup", controllers.base_backup);
   loops.Watch(resources::kEtcdClusters, "", base_backup, Itself);
   loops.Watch(resources::kPods, OwnSelector(), base_backup, Labelled(api::kLabelArchive));
+  Controller& manifests = loops.AddController("manifests", controllers.manifests);
+  loops.Watch(resources::kEtcdClusters, "", manifests, Itself);
+  loops.Watch(resources::kPods, OwnSelector(), manifests,
+              Labelled(controllers::backup::kLabelStoresManifests));
   loops.Watch(resources::kEtcdRestores, "", restore, Itself);
+  loops.Watch(resources::kEtcdBackups, "", restore,
+              NamedBy(cached, resources::kEtcdRestores, "/status/safetyBackup"));
   loops.Watch(resources::kPods, OwnSelector(), restore, OwnerOf(resources::kEtcdRestores));
   loops.Watch(resources::kEtcdClusters, "", restore,
               NamedBy(cached, resources::kEtcdRestores, "/spec/clusterRef/name"));
@@ -291,10 +297,12 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
 
   loops.Watch(resources::kEtcdClusters, "", cluster, Itself);
   loops.Watch(resources::kEtcdMembers, "", cluster, Named("/spec/clusterName"));
-  for (const kube::Resource& resource : {resources::kPods, resources::kPersistentVolumeClaims,
-                                         resources::kServices, resources::kPodDisruptionBudgets}) {
+  for (const kube::Resource& resource :
+       {resources::kPods, resources::kPersistentVolumeClaims, resources::kServices}) {
     loops.Watch(resource, OwnSelector(), cluster, Labelled(api::kLabelCluster));
   }
+  // Also those of others, which may select the members.
+  loops.Watch(resources::kPodDisruptionBudgets, "", cluster, Labelled(api::kLabelCluster));
   loops.Watch(resources::kNodes, "", cluster, ClustersOnNode(cached));
   loops.Watch(resources::kEtcdTasks, "", cluster, Named("/spec/clusterRef/name"));
 

@@ -10,6 +10,7 @@
 #include "operator/controllers/backup/archive_controller.h"
 #include "operator/controllers/backup/backup_controller.h"
 #include "operator/controllers/backup/base_backup_controller.h"
+#include "operator/controllers/backup/manifests_controller.h"
 #include "operator/controllers/backup/schedule_controller.h"
 #include "operator/controllers/backup/store_controller.h"
 #include "operator/controllers/cluster/cluster_controller.h"
@@ -33,6 +34,7 @@ struct Controllers {
   controllers::auth::UserController& user;
   controllers::fleet::FleetController& fleet;
   controllers::backup::BaseBackupController& base_backup;
+  controllers::backup::ManifestsController& manifests;
 };
 
 void Register(runtime::ControlLoops& loops, const Controllers& controllers);

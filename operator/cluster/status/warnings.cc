@@ -6,6 +6,7 @@
 #include <iterator>
 #include <string>
 
+#include "foundation/base/strings.h"
 #include "operator/api/extra_args.h"
 #include "operator/api/names.h"
 #include "operator/api/pod_overrides.h"
@@ -19,6 +20,7 @@
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/status/reached_status.h"
+#include "operator/model/account_record.h"
 
 namespace quorate::op::status {
 namespace {
@@ -46,6 +48,13 @@ constexpr const char* kSpecIgnored = "SpecPartlyIgnored";
 constexpr std::int64_t kUsefulBytesMin = std::int64_t{256} << 20;
 
 void WarnOfBlockedDrain(const View& view, Conditions& out) {
+  if (const auto& budgets = view.observed().overlapping_budgets; !budgets.empty()) {
+    return out.Set(kDrainHeld, true, "OverlappingBudgets",
+                   "node drains fail, because more than one PodDisruptionBudget selects the "
+                   "members; narrow the selector of " +
+                       strings::Join(budgets, ", ") +
+                       ", or remove its label from spec.inheritedMetadata or spec.pod.labels");
+  }
   const auto drain = plan::FindBlockedDrain(view);
   if (!drain) return out.Remove(kDrainHeld);
   out.Set(kDrainHeld, true, "NoMemberToSpare",
@@ -217,9 +226,17 @@ void FindWriters(const View& view, std::vector<api::Violation>& refused) {
 }
 
 // An error in these parts of the spec does not block anything else.
-void WarnOfIgnoredSettings(const View& view, Conditions& out) {
+void WarnOfIgnoredSettings(const View& view, const std::vector<api::Violation>& upkeep,
+                           Conditions& out) {
   std::vector<api::Violation> refused = api::ExtraArgsOf(view.spec()).refused;
   FindWriters(view, refused);
+  if (!view.spec().auth.enabled &&
+      model::AccountRecordOf(view.desired().cluster).is_on_without_spec) {
+    refused.push_back({"spec.auth.enabled",
+                       "is false, but the data has authentication on, so clients need a user; set "
+                       "it to true, or run: etcdctl auth disable",
+                       false});
+  }
   std::ranges::move(KeptValues(view.desired()), std::back_inserter(refused));
   if (const auto quotas = plan::WantedQuotas(view); !quotas.ok()) {
     refused.push_back({"spec.quotas", quotas.error().message, false});
@@ -230,6 +247,7 @@ void WarnOfIgnoredSettings(const View& view, Conditions& out) {
   if (!fleet.empty()) {
     refused.push_back({"EtcdFleet " + view.observed().fleet.part.name, fleet, false});
   }
+  refused.insert(refused.end(), upkeep.begin(), upkeep.end());
   if (refused.empty()) return out.Remove(kSpecIgnored);
   out.Set(kSpecIgnored, true, "CannotBeUsed", api::Describe(refused));
 }
@@ -277,7 +295,7 @@ void ReportUndoOption(const View& view, Conditions& out) {
 
 }  // namespace
 
-void SetWarnings(const View& view, Conditions& out) {
+void SetWarnings(const View& view, const std::vector<api::Violation>& upkeep, Conditions& out) {
   if (view.desired().deleted() || view.spec().replicas == 0) {
     for (const char* type :
          {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kDatabaseFull, kCertificates,
@@ -297,7 +315,7 @@ void SetWarnings(const View& view, Conditions& out) {
   WarnOfEvenMembers(view, out);
   WarnOfHeldUpdate(view, out);
   WarnOfSettings(view, out);
-  WarnOfIgnoredSettings(view, out);
+  WarnOfIgnoredSettings(view, upkeep, out);
   WarnOfOtherData(view, out);
   ReportUndoOption(view, out);
 }

@@ -7,6 +7,7 @@
 // Thread: pure.
 #pragma once
 
+#include "operator/api/validate.h"
 #include "operator/cluster/plan/view.h"
 #include "operator/cluster/status/conditions.h"
 
@@ -15,6 +16,7 @@ namespace quorate::op::status {
 // The cluster can revert to the members that a quorum recovery left behind.
 inline constexpr const char* kRecoveryCanBeUndone = "RecoveryCanBeUndone";
 
-void SetWarnings(const plan::View& view, Conditions& out);
+void SetWarnings(const plan::View& view, const std::vector<api::Violation>& upkeep,
+                 Conditions& out);
 
 }  // namespace quorate::op::status

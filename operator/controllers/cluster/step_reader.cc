@@ -33,6 +33,9 @@ Result<kube::Json> StepReader::Get(const kube::Resource& resource, const kube::O
 Result<std::vector<kube::ObjectPtr>> StepReader::List(const kube::Resource& resource,
                                                       std::string_view ns,
                                                       std::string_view label_selector) {
+  // Only a warning depends on the PodDisruptionBudgets of others.
+  if (resource == kube::resources::kPodDisruptionBudgets && label_selector.empty())
+    return cached_.List(resource, ns, "");
   if (resource != kube::resources::kNodes || !label_selector.empty()) {
     return live_.List(resource, ns, label_selector);
   }
