@@ -4,7 +4,7 @@ quorate_library(operator_app
   USES base io net http backup_contract operator_api operator_kube operator_backup_plan operator_plan operator_pki operator_act
     operator_observe operator_config operator_runtime operator_controllers operator_controllers_auth
     operator_controllers_backup operator_controllers_task operator_controllers_cluster operator_controllers_fleet
-    operator_controllers_restore
+    operator_controllers_restore operator_model
   LINKS vendor::json)
 target_compile_definitions(quorate_operator_app PRIVATE QUORATE_VERSION="${PROJECT_VERSION}")
 

@@ -20,9 +20,9 @@
 #include "foundation/io/real_clock.h"
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
-#include "operator/api/cluster_defaults.h"
 #include "operator/app/archiver_status_client.h"
 #include "operator/app/http_endpoint.h"
+#include "operator/app/own_image.h"
 #include "operator/app/wiring.h"
 #include "operator/kube/config.h"
 #include "operator/kube/rest_client.h"
@@ -68,6 +68,7 @@ std::string HostName() {
 
 // cpprestsdk parses the system's CA bundle for every connection, which takes about a tenth of a
 // second of CPU time, and delays lease renewals. If the cluster has its own CA, no other counts.
+// It does so before it calls RestClient back, so only the environment can prevent it.
 // REQUIRES: no other thread runs.
 void SkipSystemCaBundle() {
   setenv("SSL_CERT_FILE", "/dev/null", /*replace=*/0);  // NOLINT(concurrency-mt-unsafe)
@@ -89,7 +90,7 @@ Result<std::string> DetectUserIds(kube::Http& http, io::Clock& clock) {
 
 // Hand-written RBAC rules may not let the operator read its pod. Then the flag alone decides.
 Status DetectOwnImage(kube::Http& http, io::Clock& clock, WiringOptions& wiring) {
-  config::Options& options = wiring.options;
+  const config::Options& options = wiring.options;
   const auto pod = kube::Client(http, clock, {})
                        .Get(kube::resources::kPods, {options.pod_namespace, options.pod_name});
   if (!pod.ok()) {
@@ -101,11 +102,7 @@ Status DetectOwnImage(kube::Http& http, io::Clock& clock, WiringOptions& wiring)
         {{"error", pod.error().message}});
     return {};
   }
-  wiring.own_image = OwnImageOf(*pod);
-  if (options.server_image_repository == config::kPlaceholderRepository &&
-      !wiring.own_image.reference.empty()) {
-    options.server_image_repository = api::RepositoryOf(wiring.own_image.reference);
-  }
+  wiring.image = ReadOwnImage(*pod, options.server_image_repository);
   return {};
 }
 
@@ -180,6 +177,7 @@ int RunOperator(const config::Options& options) {
 
   WiringOptions wiring_options;
   wiring_options.options = options;
+  wiring_options.image = options.server_image_repository;
   net::EventLoop loop("http");
   loop.Start();
   const auto detect = [&] { return DetectPlatform(*connection, **http, clock, wiring_options); };

@@ -53,14 +53,20 @@ kube::Client::Options LeaseClientOptions() {
 
 }  // namespace
 
+struct AuthControllers {
+  controllers::auth::AuthenticationController authentication;
+  controllers::auth::RoleController role;
+  controllers::auth::UserController user;
+};
+
 // In the order of construction: each part borrows from those above it.
 struct Wiring::Parts {
   Parts(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& wiring);
 
-  kube::Client::Options ClientOptions(const WiringOptions& wiring);
+  kube::Client::Options ClientOptions();
 
   runtime::Metrics metrics;
-  kube::Client lease_client;
+  kube::Client plain_client;  // for the lease and for dry runs; sends objects unchanged
   std::unique_ptr<runtime::LeaderElection> election;  // nullptr: always leads
   kube::Client client;
   runtime::EventRecorder events;
@@ -78,22 +84,21 @@ struct Wiring::Parts {
   controllers::MemberAccess members;
   controllers::restore::RestoreController restore;
   controllers::task::TaskController task;
-  controllers::auth::AuthenticationController authentication;
-  controllers::auth::RoleController role;
-  controllers::auth::UserController user;
+  AuthControllers auth;
   controllers::fleet::FleetController fleet;
   controllers::backup::BaseBackupController base_backup;
+  controllers::backup::ManifestsController manifests;
   runtime::Health health;
 };
 
 Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
                      const WiringOptions& wiring)
-    : lease_client(http, clock, LeaseClientOptions()),
+    : plain_client(http, clock, LeaseClientOptions()),
       election(wiring.options.leader_elect
-                   ? std::make_unique<runtime::LeaderElection>(lease_client, clock, random,
+                   ? std::make_unique<runtime::LeaderElection>(plain_client, clock, random,
                                                                ElectionOptions(wiring))
                    : nullptr),
-      client(http, clock, ClientOptions(wiring)),
+      client(http, clock, ClientOptions()),
       events(client, clock, {.instance = wiring.options.pod_name}),
       loops(client, clock, random, metrics, election.get(),
             {.namespaces = wiring.options.namespaces, .workers = wiring.options.workers}),
@@ -104,44 +109,40 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
       versions(wiring.ask_versions),
       actor(client, cert_store, wiring.connect, clock, {}),
       world(observer, versions, actor),
-      archive(client, loops.caches(), clock, events, wiring.options.server_image_repository,
-              UserIdsOf(wiring.options), wiring.ask_archive),
+      archive(client, loops.caches(), clock, events, wiring.image, UserIdsOf(wiring.options),
+              wiring.ask_archive),
       cluster(client, loops.caches(), world, clock, events, metrics,
-              {.default_repository = wiring.options.server_image_repository,
+              {.image = wiring.image,
                .user_ids = UserIdsOf(wiring.options),
                .poll_period = wiring.options.poll_period,
                .archives = &archive.reports()}),
-      backup(client, loops.caches(), clock, events, wiring.options.server_image_repository,
-             UserIdsOf(wiring.options)),
+      backup(client, loops.caches(), clock, events, wiring.image, UserIdsOf(wiring.options)),
       schedule(client, loops.caches(), clock, events),
-      store(client, loops.caches(), clock, events, wiring.options.server_image_repository,
-            UserIdsOf(wiring.options)),
+      store(client, loops.caches(), clock, events, wiring.image, UserIdsOf(wiring.options)),
       members(loops.caches(), cert_store, wiring.connect, wiring.members_by_pod_ip),
-      restore(client, loops.caches(), clock, events, wiring.options.server_image_repository,
-              UserIdsOf(wiring.options), &members),
+      restore(client, loops.caches(), clock, events, wiring.image, UserIdsOf(wiring.options),
+              &members),
       task(client, loops.caches(), members, clock, events),
-      authentication(client, members, clock, random, events),
-      role(client, loops.caches(), members, clock, events),
-      user(client, loops.caches(), members, clock, random, events),
+      auth{.authentication{client, members, clock, random, events},
+           .role{client, loops.caches(), members, clock, events},
+           .user{client, loops.caches(), members, clock, random, events}},
       fleet(client, loops.caches(), clock, events),
       base_backup(client, loops.caches(), clock, events, archive.reports()),
+      manifests(client, loops.caches(), clock, events, wiring.image, UserIdsOf(wiring.options)),
       health(metrics) {
-  app::Register(loops, {cluster, backup, schedule, store, archive, restore, task, authentication,
-                        role, user, fleet, base_backup});
+  app::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
+                        auth.authentication, auth.role, auth.user, fleet, base_backup, manifests});
   loops.AddChecks(health);
 }
 
-kube::Client::Options Wiring::Parts::ClientOptions(const WiringOptions& wiring) {
+kube::Client::Options Wiring::Parts::ClientOptions() {
   kube::Client::Options out;
   if (election) out.may_write = [raw = election.get()] { return raw->leading(); };
   out.on_answer = [this](std::string_view method, int status) {
     metrics.RestRequest(method, status);
   };
-  out.complete = [this, own = wiring.own_image,
-                  repository = wiring.options.server_image_repository](
-                     const kube::Resource& resource, kube::Json& object) -> Status {
-    if (resource == kube::resources::kPods) TRY(UseOwnImage(own, repository, client, object));
-    return controllers::InheritMetadata(loops.caches(), object);
+  out.complete = [this](const kube::Resource& /*resource*/, kube::Json& object) {
+    return controllers::InheritMetadata(plain_client, loops.caches(), object);
   };
   return out;
 }

@@ -14,11 +14,11 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "operator/app/member_status.h"
-#include "operator/app/own_image.h"
 #include "operator/cluster/observe/observer.h"
 #include "operator/config/options.h"
 #include "operator/controllers/backup/archive_controller.h"
 #include "operator/kube/http.h"
+#include "operator/model/operator_image.h"
 #include "operator/runtime/control_loops.h"
 #include "operator/runtime/health.h"
 
@@ -28,7 +28,7 @@ struct WiringOptions {
   config::Options options;
   std::string identity;         // names this process as the holder of the lease
   std::string lease_namespace;  // where the lease is
-  OwnImage own_image;
+  model::OperatorImage image{config::kPlaceholderRepository};
   observe::Connector connect;
   FetchMemberStatuses ask_versions;               // may be empty: then no member is asked
   controllers::backup::PollArchiver ask_archive;  // may be empty: then no archive is asked

@@ -17,7 +17,7 @@ constexpr const char* kNodeMask = R"({
   "status": {"conditions": {"type": 1, "status": 1, "message": 1, "lastTransitionTime": 1}}})";
 constexpr const char* kPodMask = R"({
   "apiVersion": 1, "kind": 1, "metadata": 1,
-  "spec": {"nodeName": 1, "containers": {"name": 1, "image": 1, "args": 1}},
+  "spec": {"nodeName": 1, "imagePullSecrets": 1, "containers": {"name": 1, "image": 1, "args": 1}},
   "status": {
     "phase": 1, "reason": 1, "message": 1, "podIP": 1,
     "conditions": {"type": 1, "status": 1, "reason": 1, "message": 1, "lastTransitionTime": 1},

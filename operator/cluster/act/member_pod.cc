@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/database_format.h"
 #include "backup/contract/resolution.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/replace.h"
@@ -17,6 +18,7 @@
 #include "operator/cluster/act/server_arguments.h"
 #include "operator/cluster/act/store_access.h"
 #include "operator/cluster/plan/member_spec.h"
+#include "operator/kube/pull_secrets.h"
 #include "operator/kube/resource.h"
 #include "operator/model/account_record.h"
 #include "operator/model/encryption.h"
@@ -61,9 +63,11 @@ Json DataMounts() {
 // A server that is older than the operator would refuse an unknown flag, but ignores a variable.
 //
 // Kubernetes takes an ending pod out of the Services at once, but the nodes learn it a moment
-// later. So the server serves on for that long.
-Json ServerVariables(const plan::Desired& desired) {
-  Json variables = Json::array({{{"name", "QUORATE_SHUTDOWN_DELAY"}, {"value", "2s"}}});
+// later. So the server serves on for that long. A pod that bootstraps the cluster is never behind
+// the client Service.
+Json ServerVariables(const plan::Desired& desired, Start start) {
+  const char* delay = start == Start::kNew || start == Start::kRestore ? "0s" : "2s";
+  Json variables = Json::array({{{"name", "QUORATE_SHUTDOWN_DELAY"}, {"value", delay}}});
   if (model::AcceptsBoth(model::EncryptionOf(desired.cluster))) {
     variables.push_back({{"name", "QUORATE_PLAINTEXT_PEERS"}, {"value", "true"}});
   }
@@ -80,11 +84,11 @@ Json ServerVariables(const plan::Desired& desired) {
 Json ServerContainer(const plan::Desired& desired, const plan::CreatePod& step) {
   const api::ClusterSpec& spec = desired.spec();
   Json container = {{"name", "server"},
-                    {"image", desired.image},
+                    {"image", desired.reference},
                     {"imagePullPolicy", std::string(api::Word(spec.image.pull_policy))},
                     {"command", Json::array({kServer})},
                     {"args", ServerArguments(desired, step)},
-                    {"env", ServerVariables(desired)},
+                    {"env", ServerVariables(desired, step.start)},
                     {"resources", Resources(spec)},
                     {"securityContext", RestrictedContainer()},
                     {"terminationMessagePolicy", "FallbackToLogsOnError"},
@@ -126,21 +130,28 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
   const api::RestoreSpec& source = context.observed.restore.spec;
   for (const std::string& word : model::RestoreTargetArguments(source)) args.push_back(word);
   for (const std::string& word : StoreArguments(store.spec)) args.push_back(word);
-  Json container = {
-      {"name", "restore"},
-      {"image", model::RestoreImageOf(desired.spec(), source, desired.installed_repository)},
-      {"imagePullPolicy", std::string(api::Word(desired.spec().image.pull_policy))},
-      {"command", Json::array({kCtl})},
-      {"args", std::move(args)},
-      {"env", Json::array()},
-      {"resources", Resources(desired.spec())},
-      {"securityContext", RestrictedContainer()},
-      {"terminationMessagePolicy", "FallbackToLogsOnError"},
-      {"volumeMounts", DataMounts()}};
+  const std::string image =
+      model::RestoreImageOf(desired.spec(), source, desired.operator_image.repository);
+  Json container = {{"name", "restore"},
+                    {"image", model::ReferenceOf(desired.operator_image, desired.cluster, image)},
+                    {"imagePullPolicy", std::string(api::Word(desired.spec().image.pull_policy))},
+                    {"command", Json::array({kCtl})},
+                    {"args", std::move(args)},
+                    {"env", Json::array()},
+                    {"resources", Resources(desired.spec())},
+                    {"securityContext", RestrictedContainer()},
+                    {"terminationMessagePolicy", "FallbackToLogsOnError"},
+                    {"volumeMounts", DataMounts()}};
   const auto set = [&](const char* name, const std::string& value) {
     if (!value.empty()) container["env"].push_back({{"name", name}, {"value", value}});
   };
   set(backup_contract::kTargetClusterVariable, desired.ns() + "/" + desired.name());
+  const bool in_place = desired.history.order || !desired.history.last_restore.restore.empty();
+  if (!in_place && source.newest.value_or(false))
+    set(backup_contract::kNewClusterVariable, desired.ns() + "/" + desired.name());
+  // A server from another image may be older, and gets etcd's format, which every release imports.
+  if (container["image"] == desired.reference)
+    set(backup_contract::kDatabaseFormatVariable, backup_contract::kQuorateDatabaseFormat);
   set(backup_contract::kStartAboveStoreVariable, "true");
   const model::AccountRecord accounts = model::AccountRecordOf(desired.cluster);
   // The kubelet would expand "$(NAME)" and "$$" in a name.
@@ -288,6 +299,9 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
   annotations.update(Json(desired.spec().pod.annotations));
   annotations[std::string(api::kAnnotationRevision)] = desired.revision;
   annotations[std::string(api::kAnnotationDefaultRepository)] = desired.default_repository;
+  if (desired.reference != desired.image) {
+    annotations[std::string(api::kAnnotationImageAlias)] = desired.image;
+  }
   annotations[std::string(api::kAnnotationStart)] = StartWord(step.start);
   annotations[std::string(api::kAnnotationInitialCluster)] = step.initial_cluster;
   if (runs_etcd) {
@@ -311,6 +325,12 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
   }
   if (runs_etcd) RunEtcd(desired, step, pod["spec"]);
   AddPodTemplate(desired.spec(), pod);
+  return pod;
+}
+
+Result<Json> WithPullSecrets(const Context& context, Json pod) {
+  const model::OperatorImage& own = context.desired.operator_image;
+  TRY(kube::AddPullSecrets(context.kube, {own.repository, own.pull_secrets}, pod));
   return pod;
 }
 

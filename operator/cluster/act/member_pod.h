@@ -5,7 +5,7 @@
 // answers linearizable reads. The startup probe allows for a long replay of the log. Host name and
 // subdomain give the pod the stable name that its peers know.
 //
-// Thread: pure function.
+// Thread: any.
 #pragma once
 
 #include <optional>
@@ -21,5 +21,8 @@ namespace quorate::op::act {
 kube::Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
                          const std::optional<api::EtcdBackupStore>& store,
                          const std::optional<api::EtcdBackupStore>& second = {});
+
+// Adds the pull Secrets of Desired::operator_image that the namespace has now.
+Result<kube::Json> WithPullSecrets(const Context& context, kube::Json pod);
 
 }  // namespace quorate::op::act

@@ -38,10 +38,11 @@ Status MayForm(const Context& context) {
 Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const std::string id = ToHex(step.cluster_id.value);
-  if (model::IsPast(model::HistoryOf(cluster).last_restore, id)) {
+  const model::History history = model::HistoryOf(cluster);
+  if (model::IsPast(history.last_restore, id)) {
     return OutOfDate("cluster " + id + " was replaced by a restore");
   }
-  const model::FormerMembers former = model::HistoryOf(cluster).old_members;
+  const model::FormerMembers& former = history.old_members;
   if (former.volumes.empty()) return {};
   const std::string name = api::VolumeName(step.slot);
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));
@@ -125,7 +126,8 @@ plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
   const auto is_admitted = [&](const plan::CreatePod& candidate) {
     const Json pod = MakeMemberPod(context, candidate, std::nullopt);
     if (!CheckMemoryLimit(pod).ok()) return false;
-    const auto made = context.kube.Create(resources::kPods, pod, {.dry_run = true});
+    auto made = WithPullSecrets(context, pod);
+    if (made.ok()) made = context.kube.Create(resources::kPods, *made, {.dry_run = true});
     if (made.ok()) return true;
     const kube::Reason reason = kube::ReasonOf(made.error());
     return reason != kube::Reason::kInvalid && reason != kube::Reason::kForbidden;
@@ -158,7 +160,7 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   // The pod waits for the Secrets that it mounts, so the next pass looks whether they are there.
   context.cert_store.Forget(context.desired.uid());
   const plan::CreatePod chosen = ChooseSource(context, step);
-  const Json pod = MakeMemberPod(context, chosen, store, second);
+  const Json pod = TRY(WithPullSecrets(context, MakeMemberPod(context, chosen, store, second)));
   TRY(CheckMemoryLimit(pod));
   TRY(RecordPodSpec(context, *slot, chosen));
   return context.CreateOnce(resources::kPods, pod);

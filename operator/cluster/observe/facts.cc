@@ -50,6 +50,21 @@ const Json* ServerStatus(const Json& pod) {
   return nullptr;
 }
 
+// The server's advice is for members without an operator. Here the operator replaces the member, or
+// offers a restore. Released servers have no separate field for it.
+std::string WithoutManualRepair(const std::string& text) {
+  const std::size_t advice = text.find("remove this member");
+  return advice == std::string::npos ? text : text.substr(0, text.rfind("; ", advice));
+}
+
+// An image that was loaded into the node has an ID that its registry does not know.
+std::string RegistryDigest(const std::string& image, const std::string& id) {
+  const std::size_t at = id.find('@');
+  const bool pulled =
+      at != std::string::npos && id.substr(0, at).ends_with(api::RepositoryOf(image));
+  return pulled ? id.substr(at + 1) : "";
+}
+
 // The message in the JSON line that a server writes when it ends. Any other text is cut to a
 // readable length.
 std::string TerminationText(const std::string& raw) {
@@ -60,6 +75,7 @@ std::string TerminationText(const std::string& raw) {
     return text.substr(0, kReportBytesMax);
   if (text.empty()) text = EtcdFatalError(raw);
   if (text.empty()) text = raw;
+  text = WithoutManualRepair(text);
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
   // The end of a log says more than its beginning.
   if (text.size() > kMessageBytesMax) text = "..." + text.substr(text.size() - kMessageBytesMax);
@@ -247,6 +263,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
     }
   }
   ReadServer(pod, facts);
+  facts.pull.alias = kube::Annotation(pod, api::kAnnotationImageAlias);
   if (const Json* ready = ConditionOf(pod, "Ready")) {
     facts.ready = kube::Text(*ready, "/status") == "True";
     facts.ready_changed = api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
@@ -254,6 +271,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   if (const Json* status = ServerStatus(pod)) {
     facts.restarts = static_cast<std::int32_t>(kube::Number(*status, "/restartCount"));
     facts.last_exit = LastExit(*status);
+    facts.pull.digest = RegistryDigest(facts.image, kube::Text(*status, "/imageID"));
   }
   if (facts.server != api::ServerKind::kEtcd) return facts;
   if (facts.last_exit) facts.last_exit = ExplainExit(*std::move(facts.last_exit));
@@ -294,6 +312,8 @@ plan::VolumeFacts VolumeFactsOf(const Json& claim) {
   facts.identity = kube::Label(claim, api::kLabelClusterUid);
   facts.origin = kube::Annotation(claim, api::kAnnotationNamespace);
   facts.last_member = kube::Annotation(claim, api::kAnnotationLastMember) == "true";
+  facts.removed = kube::Annotation(claim, api::kAnnotationLastMember) == "false";
+  facts.superseded = kube::Annotation(claim, api::kAnnotationLastMember) == "superseded";
   const std::string retained = kube::Annotation(claim, api::kAnnotationRetained);
   facts.retained = !retained.empty();
   facts.kept_since =

@@ -16,6 +16,7 @@
 #include "operator/cluster/observe/handshakes.h"
 #include "operator/cluster/observe/identity.h"
 #include "operator/cluster/observe/member_nodes.h"
+#include "operator/cluster/observe/overlapping_budgets.h"
 #include "operator/cluster/observe/planned_backup.h"
 #include "operator/cluster/observe/quota_usage.h"
 #include "operator/cluster/observe/restore_source.h"
@@ -24,6 +25,7 @@
 #include "operator/cluster/plan/quotas.h"
 #include "operator/kube/api_error.h"
 #include "operator/kube/find_object.h"
+#include "operator/kube/pull_secrets.h"
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
 #include "operator/model/urls.h"
@@ -81,6 +83,13 @@ Status ReadPods(const plan::Desired& desired, kube::Reader& reader, bool by_pod_
     const plan::PodOrigin origin = OriginOf(*object);
     if (plan::IsMadeFrom(desired, origin)) pod.revision = desired.revision;
     pod.other_image = pod.revision != desired.revision && !plan::HasImage(desired, origin);
+    const model::OperatorImage& own = desired.operator_image;
+    if (const auto failure =
+            kube::FindPullFailure(reader, {own.repository, own.pull_secrets}, *object)) {
+      pod.pull.fails = true;
+      pod.pull.late_secret = failure->late_secret;
+      pod.problem += failure->advice;
+    }
     TRY(ReadNode(reader, pod));
     const std::string ip = kube::Text(*object, "/status/podIP");
     if (!ip.empty() && pod.phase == plan::PodPhase::kRunning && !pod.terminating) {
@@ -136,7 +145,7 @@ Status ReadVolumeNodes(kube::Reader& reader, const Json& claim, plan::VolumeFact
 
 bool IsFormed(const plan::Desired& desired, const plan::Observed& observed) {
   return !observed.annotated_cluster_id.empty() ||
-         !model::RecordedClusterId(desired.cluster).empty();
+         !model::RecordedClusterId(desired.cluster, desired.history).empty();
 }
 
 // Why the claim is not bound, if its storage class is the cause; "": it is not, or the operator may
@@ -238,6 +247,8 @@ Status ReadBudget(const plan::Desired& desired, kube::Reader& reader, plan::Obse
     NoteOwner(desired, plan::ObjectKind::kDisruptionBudget, *budget, observed.identity);
     observed.budget = static_cast<std::int32_t>(kube::Number(*budget, "/spec/minAvailable"));
   }
+  observed.overlapping_budgets =
+      TRY(FindOverlappingBudgets(desired, observed.budget.has_value(), reader));
   return {};
 }
 
@@ -377,6 +388,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   }
   database_usage_.Observe(desired.cluster.meta.uid, *client, clock_.Now(), observed);
   if (options.endpoint.empty()) {
+    ReadKnownVoters(desired, *client, options, observed);
     observed.members_error = "no member has a leader";
     return;
   }

@@ -188,9 +188,11 @@ void SettleCare(const api::EtcdCluster& cluster, api::ClusterSpec& spec) {
 
 void Settle(Desired& desired) {
   const api::ClusterSpec& spec = desired.spec();
-  const std::string& repository = desired.installed_repository;
+  const std::string& repository = desired.operator_image.repository;
   desired.image = api::ImageOf(spec, repository);
-  desired.tools_image = api::ToolsImageOf(spec, repository);
+  desired.reference = model::ReferenceOf(desired.operator_image, desired.cluster, desired.image);
+  desired.tools_image = model::ReferenceOf(desired.operator_image, desired.cluster,
+                                           api::ToolsImageOf(spec, repository));
   desired.default_repository = spec.image.repository.empty() ? repository : "";
   desired.user_ids = spec.pod.user_ids.value_or(desired.installed_user_ids);
   desired.revision = RevisionOf(desired, desired.image, Spelling::kByValue);
@@ -210,8 +212,8 @@ void GoBack(Desired& desired) {
 
 }  // namespace
 
-Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view default_repository,
-                            api::UserIds default_ids) {
+Result<Desired> MakeDesired(const api::EtcdCluster& cluster,
+                            const model::OperatorImage& operator_image, api::UserIds default_ids) {
   auto violations = api::Validate(cluster);
   std::erase_if(violations, [](const api::Violation& one) { return one.left_to_kubernetes; });
   if (!violations.empty() && !cluster.meta.deleted) {
@@ -238,7 +240,7 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view de
   desired.written_size = std::exchange(spec.storage.size, api::StorageSizeOf(cluster));
   desired.written_version = spec.version;
   api::KeepReachedVersion(desired.cluster);
-  desired.installed_repository = default_repository;
+  desired.operator_image = operator_image;
   desired.installed_user_ids = default_ids;
   Settle(desired);
   GoBack(desired);
@@ -251,6 +253,8 @@ std::optional<Desired> WithPodParts(const Desired& desired, const std::string& p
   if (!model::ReadPodParts(parts, other.cluster.spec)) return std::nullopt;
   SettleCompaction(other.cluster, other.cluster.spec.config);
   Settle(other);
+  // Setting spec.image.tag to the version changes no revision, so no update would apply it.
+  if (other.image == desired.image) other.reference = desired.reference;
   return other;
 }
 
@@ -264,7 +268,7 @@ Desired WithServer(const Desired& desired, const api::MemberServer& server) {
     std::erase_if(spec.config.extra_args,
                   [](const auto& flag) { return flag.first.starts_with("quorate-"); });
   }
-  other.image = server.image;
+  other.reference = other.image = server.image;
   other.default_repository.clear();
   other.revision = RevisionOf(other, other.image, Spelling::kByValue);
   return other;

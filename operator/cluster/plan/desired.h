@@ -18,6 +18,7 @@
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_member.h"
 #include "operator/model/history.h"
+#include "operator/model/operator_image.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
@@ -30,8 +31,9 @@ struct Desired {
   // What the user asks for, which spec() exceeds after a rollback (operator/api/reached.h).
   api::Quantity written_size;
   std::string written_version;
-  std::string image;
-  std::string tools_image;  // has quoratectl; that of Quorate's server itself
+  std::string image;        // as the spec names it
+  std::string reference;    // what the server's container pulls (operator/model/operator_image.h)
+  std::string tools_image;  // a reference that has quoratectl; that of Quorate's server itself
   std::string revision;     // 10 hex digits
   // Revision of the spec that the user asks for, if a member failed with it and the operator has
   // gone back to the one before (rollback.h); "": members get what the spec says.
@@ -39,7 +41,7 @@ struct Desired {
   std::string default_repository;  // of the image, if the spec names none; "": it does
   api::UserIds user_ids = api::UserIds::kFixed;
   // What the operator was installed with, also where the spec overrides it.
-  std::string installed_repository;
+  model::OperatorImage operator_image;
   api::UserIds installed_user_ids = api::UserIds::kFixed;
 
   const api::ClusterSpec& spec() const { return cluster.spec; }
@@ -51,14 +53,15 @@ struct Desired {
   bool deleted() const { return cluster.meta.deleted.has_value(); }
 };
 
-// default_repository and default_ids are the settings that the operator was installed with; they
+// operator_image and default_ids are the settings that the operator was installed with; they
 // apply where the spec says nothing.
 //
 // A spec that only Kubernetes itself would refuse (Violation::left_to_kubernetes) is accepted here,
 // because the running members still need the operator. The spec of a cluster that is being deleted
 // is never refused: an invalid spec must not block the deletion.
 // Errors: kInvalidArgument, with every violation of an invalid spec.
-Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view default_repository,
+Result<Desired> MakeDesired(const api::EtcdCluster& cluster,
+                            const model::OperatorImage& operator_image,
                             api::UserIds default_ids = api::UserIds::kFixed);
 
 // The same cluster with the pod parts of another spec (operator/model/served_spec.h); nullopt: they

@@ -32,15 +32,22 @@ bool HoldsMemberData(const Slot& slot) {
   return slot.volume && !slot.volume->member_id.empty();
 }
 
+// The operator's tag can move to another release, so it counts only together with the version.
+bool HasRunImageOf(const Desired& desired, const api::MemberServer& ran) {
+  if (ran.image == desired.image) return true;
+  return ran.version == desired.spec().version &&
+         (ran.image == desired.reference || desired.reference.starts_with(ran.image + "@"));
+}
+
 // A member that has run the current image keeps it, even if its record is missing or stale, because
 // the older image may not be able to read its data.
 std::string PartsOfMember(const Desired& desired, const Slot& slot) {
   const std::string* recorded = RecordedParts(slot);
   const std::string& parts = recorded ? *recorded : desired.cluster.status.update.served_spec;
   const auto& ran = slot.object.status.server;
-  if (!ran || ran->image != desired.image) return parts;
+  if (!ran || !HasRunImageOf(desired, *ran)) return parts;
   const auto old = WithPodParts(desired, parts);
-  return old && old->image == desired.image ? parts : "";
+  return old && HasRunImageOf(*old, *ran) ? parts : "";
 }
 
 bool IsServing(const Slot& slot) {

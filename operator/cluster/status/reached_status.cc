@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "operator/api/cluster_defaults.h"
 #include "operator/api/reached.h"
+#include "operator/api/release.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/update.h"
@@ -47,6 +49,50 @@ void RecordVersion(const api::ClusterSpec& spec, api::ReachedStatus& reached) {
   reached.image_digest = spec.image.digest;
 }
 
+// An admission webhook may have changed the pod's repository, and would do so again.
+std::string RunningReference(const std::string& name, const plan::PodFacts& pod) {
+  std::string reference =
+      api::RepositoryOf(name) + pod.image.substr(api::RepositoryOf(pod.image).size());
+  if (!pod.pull.digest.empty() && reference.find('@') == std::string::npos)
+    reference += "@" + pod.pull.digest;
+  return reference;
+}
+
+api::Release ReleaseOfImage(const std::string& name) {
+  return api::ReleaseOf(name.substr(name.rfind(':') + 1));
+}
+
+// The first reference that a version has run with stays. Earlier versions are kept too, for the
+// members that an update has not reached, and for a rollback.
+void RecordImages(const plan::View& view, api::Labels& images) {
+  constexpr std::size_t kImagesMax = 8;
+  const plan::Desired& desired = view.desired();
+  const bool is_hibernated =
+      view.spec().replicas == 0 && desired.cluster.status.update.served == desired.revision;
+  for (const plan::Slot& slot : view.observed().slots) {
+    const auto& ran = slot.object.status.server;
+    if (slot.pod && slot.server) {
+      const plan::PodFacts& pod = *slot.pod;
+      if (!pod.pull.alias.empty()) {
+        // A node may have cached an earlier release under a tag that has moved since.
+        const bool stale = !pod.pull.digest.empty() &&
+                           api::ReleaseOf(slot.server->version) < ReleaseOfImage(pod.pull.alias);
+        if (!stale) images.emplace(pod.pull.alias, RunningReference(pod.pull.alias, pod));
+      } else if (model::IsOperatorRelease(desired.operator_image, pod.image)) {
+        images.emplace(pod.image, pod.image);
+      }
+    } else if (is_hibernated && !slot.pod && !slot.object.spec.leave && ran &&
+               ran->image != desired.image &&
+               desired.image == api::RepositoryOf(ran->image) + ":" + ran->version) {
+      images.emplace(desired.image, ran->image);  // it was hibernated by release 0.4
+    }
+  }
+  const auto rank = [&](const auto& entry) {
+    return std::pair(entry.first == desired.image, ReleaseOfImage(entry.first));
+  };
+  while (images.size() > kImagesMax) images.erase(std::ranges::min_element(images, {}, rank));
+}
+
 }  // namespace
 
 api::ReachedStatus NextReached(const plan::View& view) {
@@ -54,6 +100,7 @@ api::ReachedStatus NextReached(const plan::View& view) {
   api::ReachedStatus reached = view.desired().cluster.status.reached;
   reached.storage_size = ReachedSize(view);
   if (!view.formed()) return reached;
+  RecordImages(view, reached.images);
   if (reached.version.empty()) {
     reached.version = model::ReadVolumeRecord(view.desired().cluster.meta.annotations)
                           .version.substr(0, kVersionBytesMax);
@@ -66,7 +113,9 @@ api::ReachedStatus NextReached(const plan::View& view) {
   }
   // After an in-place restore, spec.bootstrap has that restore's source.
   const bool is_original = view.desired().history.last_restore.restore.empty();
-  if (reached.restore_source.empty() && is_original && spec.bootstrap && spec.bootstrap->restore) {
+  // The CRD always accepts newest, so that needs no record.
+  if (reached.restore_source.empty() && is_original && spec.bootstrap && spec.bootstrap->restore &&
+      !spec.bootstrap->restore->newest.value_or(false)) {
     reached.restore_source = api::SourceNameOf(*spec.bootstrap->restore);
   }
   return reached;

@@ -7,6 +7,8 @@
 #include "operator/cluster/act/restricted.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/kube/find_object.h"
+#include "operator/kube/pull_secrets.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -29,11 +31,11 @@ JobBlocked Terminating(const Json& pod) {
 }  // namespace
 
 JobRunner::JobRunner(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
-                     std::string default_repository, api::UserIds default_ids)
+                     model::OperatorImage image, api::UserIds default_ids)
     : live_(live),
       cached_(cached),
       events_(events),
-      default_repository_(std::move(default_repository)),
+      image_(std::move(image)),
       default_ids_(default_ids) {}
 
 JobSpec JobRunner::MakeSpec(Json owner, std::string name, const api::EtcdCluster* cluster) const {
@@ -41,13 +43,29 @@ JobSpec JobRunner::MakeSpec(Json owner, std::string name, const api::EtcdCluster
   spec.owner = std::move(owner);
   spec.name = std::move(name);
   if (cluster != nullptr) {
-    spec.image = api::ToolsImageOf(cluster->spec, default_repository_);
+    spec.image =
+        model::ReferenceOf(image_, *cluster, api::ToolsImageOf(cluster->spec, image_.repository));
     spec.placement = PlacementOf(*cluster, default_ids_);
   } else {
-    spec.image = default_repository_ + ":" + QUORATE_VERSION;
+    spec.image = OperatorsImage({});
     spec.placement["securityContext"] = act::RestrictedPod(default_ids_);
   }
   return spec;
+}
+
+std::string JobRunner::OperatorsImage(const api::EtcdCluster& cluster) const {
+  return model::ReferenceOf(image_, cluster, image_.repository + ":" + QUORATE_VERSION);
+}
+
+std::string JobRunner::ResolverImage(const api::EtcdCluster& cluster) const {
+  return model::ReferenceOf(image_, cluster,
+                            model::ResolverImageOf(cluster.spec, image_.repository));
+}
+
+std::string JobRunner::RestoreImage(const api::EtcdCluster& cluster,
+                                    const api::RestoreSpec& source) const {
+  return model::ReferenceOf(image_, cluster,
+                            model::RestoreImageOf(cluster.spec, source, image_.repository));
 }
 
 Result<Job> JobRunner::Find(const api::ObjectMeta& owner, const std::string& name) {
@@ -76,6 +94,15 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
   if (IsOrphanedPod(job.pod)) TRY(Delete(job));
   if (kube::ControllerUid(job.pod) != owner_uid) return Job{};
   job.state = kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod)) : ReadJob(job.pod);
+  auto* running = std::get_if<JobRunning>(&job.state);
+  if (running == nullptr || running->started) return job;
+  const auto failure =
+      kube::FindPullFailure(live_, {image_.repository, image_.pull_secrets}, job.pod);
+  if (!failure) return job;
+  running->problem += failure->advice;
+  if (failure->late_secret.empty()) return job;
+  TRY(Delete(job));
+  job.state = Terminating(job.pod);
   return job;
 }
 
@@ -87,8 +114,9 @@ Result<Job> JobRunner::Start(const JobSpec& spec, const std::string& store) {
   return StartPod(spec.owner, MakeJobPod(spec, *found.store));
 }
 
-Result<Job> JobRunner::StartPod(const Json& owner, const Json& pod) {
+Result<Job> JobRunner::StartPod(const Json& owner, Json pod) {
   using Cause = JobBlocked::Cause;
+  TRY(kube::AddPullSecrets(live_, {image_.repository, image_.pull_secrets}, pod));
   const auto created = live_.Create(resources::kPods, pod);
   if (created.ok()) return JobOf(kube::Uid(owner), std::make_optional(*created));
   const kube::Reason reason = kube::ReasonOf(created.error());

@@ -10,7 +10,8 @@
 //
 // A pod counts only if the owner controls it, so a foreign pod with the same name is never read as
 // a result, and never deleted. A pod of quoratectl without an owner, as Velero re-creates them, is
-// deleted: its arguments are out of date, and it blocks the name.
+// deleted: its arguments are out of date, and it blocks the name. So is a pod that cannot start
+// without a pull Secret that was created after it.
 //
 // Errors: temporary ones of the API server. What the user must know is a JobBlocked.
 // Ownership: borrows everything.
@@ -23,6 +24,7 @@
 
 #include "operator/controllers/backup/job_pod.h"
 #include "operator/kube/client.h"
+#include "operator/model/operator_image.h"
 #include "operator/runtime/events.h"
 
 namespace quorate::op::controllers::backup {
@@ -42,11 +44,15 @@ struct Job {
 class JobRunner {
  public:
   JobRunner(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
-            std::string default_repository, api::UserIds default_ids);
+            model::OperatorImage image, api::UserIds default_ids);
 
   // A spec with the image and the placement of the cluster's members. Without a cluster, it has the
   // operator's own version and runs anywhere.
   JobSpec MakeSpec(kube::Json owner, std::string name, const api::EtcdCluster* cluster) const;
+  // For jobs that the cluster's own version may be too old for (operator/model/restore_target.h).
+  std::string OperatorsImage(const api::EtcdCluster& cluster) const;
+  std::string ResolverImage(const api::EtcdCluster& cluster) const;
+  std::string RestoreImage(const api::EtcdCluster& cluster, const api::RestoreSpec& source) const;
 
   // A pod that is being deleted is JobBlocked, so that its result is not read twice.
   Result<Job> Find(const api::ObjectMeta& owner, const std::string& name);
@@ -59,7 +65,7 @@ class JobRunner {
   // returns JobAbsent. A refusal is also recorded as an event of the owner.
   Result<Job> Start(const JobSpec& spec, const std::string& store);
   // The same for a pod from MakeJobPod().
-  Result<Job> StartPod(const kube::Json& owner, const kube::Json& pod);
+  Result<Job> StartPod(const kube::Json& owner, kube::Json pod);
 
   // Does nothing if there is no pod, or if it is being deleted.
   Status Delete(const Job& job);
@@ -70,7 +76,7 @@ class JobRunner {
   kube::Client& live_;
   kube::Reader& cached_;
   runtime::EventRecorder& events_;
-  const std::string default_repository_;
+  const model::OperatorImage image_;
   const api::UserIds default_ids_;  // for clusters that set none
 };
 

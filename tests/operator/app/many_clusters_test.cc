@@ -288,7 +288,7 @@ class Fleet {
   WiringOptions Options(Others& others) {
     WiringOptions wiring;
     wiring.options.leader_elect = false;
-    wiring.options.server_image_repository = "quorate";
+    wiring.image = "quorate";
     wiring.options.pod_name = "op";
     wiring.identity = "op";
     wiring.lease_namespace = "default";

@@ -61,10 +61,10 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   process->faults = std::make_unique<FaultInjector>(api, servers_);
   WiringOptions wiring;
   wiring.options.leader_elect = leader_elect;
-  wiring.options.server_image_repository = "quorate";
   wiring.options.pod_name = name;
   wiring.identity = name;
-  wiring.own_image = own_image;
+  wiring.image = own_image;
+  wiring.options.pod_namespace = "quorate-system";
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;
   wiring.connect = [faults = process->faults.get()](
@@ -127,7 +127,7 @@ void Scene::Pass(int seconds) {
 
 void Scene::Apply(int replicas) {
   if (Cluster().is_null()) {
-    Put(resources::kEtcdClusters, "a",
+    Put(resources::kEtcdClusters, cluster_ref.name,
         {{"replicas", replicas}, {"version", "0.1.0"}, {"tls", {{"mode", "None"}}}});
     return;
   }
@@ -135,38 +135,38 @@ void Scene::Apply(int replicas) {
 }
 
 void Scene::Put(const kube::Resource& resource, const std::string& name, Json spec) {
-  Json object = kube::MakeObject(resource, {"default", name});
+  Json object = kube::MakeObject(resource, {cluster_ref.ns, name});
   object["spec"] = std::move(spec);
   api.Put(resource, object);
 }
 
 void Scene::ChangeSpec(const std::function<void(Json& spec)>& change) {
-  api.Mutate(resources::kEtcdClusters, kRef, [&](Json& cluster) {
+  api.Mutate(resources::kEtcdClusters, cluster_ref, [&](Json& cluster) {
     change(cluster["spec"]);
     cluster["metadata"]["generation"] = kube::Number(cluster, "/metadata/generation") + 1;
   });
 }
 
 void Scene::Annotate(const std::string& key, const std::string& value) {
-  api.Mutate(resources::kEtcdClusters, kRef,
+  api.Mutate(resources::kEtcdClusters, cluster_ref,
              [&](Json& cluster) { cluster["metadata"]["annotations"][key] = value; });
 }
 
 Json Scene::Cluster() const {
-  return api.Peek(resources::kEtcdClusters, kRef);
+  return api.Peek(resources::kEtcdClusters, cluster_ref);
 }
 
 Json Scene::Get(const kube::Resource& resource, const std::string& name) const {
-  return api.Peek(resource, {"default", name});
+  return api.Peek(resource, {cluster_ref.ns, name});
 }
 
 std::string Scene::Condition(const std::string& type) const {
-  return ConditionOf(resources::kEtcdClusters, "a", type);
+  return ConditionOf(resources::kEtcdClusters, cluster_ref.name, type);
 }
 
 std::string Scene::ConditionOf(const kube::Resource& resource, const std::string& name,
                                const std::string& type) const {
-  const auto object = api.Find(resource, {"default", name});
+  const auto object = api.Find(resource, {cluster_ref.ns, name});
   const Json* all = object ? kube::Find(object->json(), "/status/conditions") : nullptr;
   if (all == nullptr) return "";
   for (const Json& condition : *all) {
@@ -176,7 +176,7 @@ std::string Scene::ConditionOf(const kube::Resource& resource, const std::string
 }
 
 bool Scene::Settled(std::size_t voters) const {
-  const auto cluster = api.Find(resources::kEtcdClusters, kRef);
+  const auto cluster = api.Find(resources::kEtcdClusters, cluster_ref);
   if (!cluster || Condition("Ready") != "True") return false;
   const auto members = servers_.members();
   const auto is_voter = [](const auto& member) { return !member.learner && !member.name.empty(); };
@@ -192,7 +192,7 @@ std::string Scene::Diagnostics() const {
   std::string told = (status == nullptr ? "no status" : status->dump(1)) + "\n";
   for (const kube::Resource& resource :
        {resources::kEtcdBackups, resources::kEtcdRestores, resources::kEtcdTasks}) {
-    for (const auto& object : api.List(resource, "default")) {
+    for (const auto& object : api.List(resource, cluster_ref.ns)) {
       const Json* own = kube::Find(object->json(), "/status");
       told += kube::Name(object->json()) + ": " + (own ? own->dump() : "no status") + "\n";
     }
@@ -208,7 +208,7 @@ std::string Scene::Violations() const {
 
 std::vector<std::string> Scene::Names(const kube::Resource& resource) const {
   std::vector<std::string> names;
-  for (const auto& object : api.List(resource, "default")) {
+  for (const auto& object : api.List(resource, cluster_ref.ns)) {
     names.push_back(kube::Name(object->json()));
   }
   return names;

@@ -2,7 +2,7 @@
 //
 // The wiring, the controllers, the planner, the steps and the status are the production code. Each
 // round takes one simulated second. An operator that has crashed is restarted in the next round.
-// The cluster is EtcdCluster default/a.
+// The cluster is EtcdCluster default/a, unless the test changes cluster_ref.
 //
 // Thread: one.
 #pragma once
@@ -65,11 +65,12 @@ class Scene {
   FaultInjector& faults() { return *operators_.front()->faults; }
 
   static inline const kube::ObjectRef kRef{"default", "a"};
+  kube::ObjectRef cluster_ref = kRef;
   // Modifies a member's status response; may be empty.
   std::function<void(MemberReport&)> amend_answer;
   std::function<void()> after_each_second;       // for invariants; may be empty
   std::function<std::string()> archiver_status;  // what an archive pod reports; may be empty
-  OwnImage own_image;                            // of the operators that start from now on
+  model::OperatorImage own_image{"quorate"};     // of the operators that start from now on
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator has looped without ever becoming idle

@@ -3,8 +3,13 @@
 // Membership does not change. The rule does not ask for a quorum, because this is how a quorum
 // comes back. The pod has the spec that the member had (member_spec.h), so it applies no pending
 // update.
+//
+// A pod that cannot pull its image is deleted if the next one would pull differently.
+#include <chrono>
+
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/member_spec.h"
+#include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
@@ -45,9 +50,31 @@ Verdict ForMember(const View& view, const MemberView& member) {
                        name + " has no pod; a new one is created on its existing volume");
 }
 
+// Neither change is part of the revision, so that it restarts no running member.
+Verdict RetryImagePull(const View& view, const MemberView& member) {
+  // Bounds the rate if an admission webhook undoes the change.
+  constexpr auto kPodAgeMin = std::chrono::seconds(20);
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr || !pod->pull.fails || pod->terminating || member.server())
+    return std::nullopt;
+  if (member.leaving || !member.volume() || member.volume()->terminating) return std::nullopt;
+  if (pod->created && view.now() - *pod->created < kPodAgeMin) return std::nullopt;
+  const std::string& secret = pod->pull.late_secret;
+  if (secret.empty() && pod->pull.alias != view.desired().reference) return std::nullopt;
+  Plan plan = kRecreate.Act(DeletePod{pod->name, pod->uid}, member.name,
+                            member.name + " cannot pull its image, so its pod is recreated with " +
+                                (secret.empty() ? pod->pull.alias : "the pull Secret " + secret),
+                            {"CreatePod " + member.name});
+  if (!view.formed() || Sealing(view) != nullptr) plan.operation = api::Operation::kBootstrap;
+  return WaitIfRefused(view, std::move(plan));
+}
+
 }  // namespace
 
 Verdict RecreatePod(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (Verdict retry = RetryImagePull(view, member); retry && retry->step()) return retry;
+  }
   if (!view.formed() || IsRecoveringFromSurvivor(view)) return std::nullopt;
   Verdict wait;
   for (const MemberView& member : view.members()) {

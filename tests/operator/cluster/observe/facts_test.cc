@@ -32,6 +32,22 @@ TEST(PodFactsTest, ARunningPod) {
   EXPECT_EQ(facts.last_exit, std::nullopt);
 }
 
+TEST(PodFactsTest, TheAdviceToRepairAMemberByHandIsLeftOut) {
+  Json pod = Pod(R"({"containerStatuses":[{"name":"server"}]})");
+  pod["status"]["containerStatuses"][0]["state"]["terminated"] = {
+      {"exitCode", 11},
+      {"message", R"({"message":"bad block; remove this member and add it again, or restore"})"}};
+  EXPECT_EQ(PodFactsOf(pod).last_exit, (plan::Exit{11, "bad block"}));
+}
+
+TEST(PodFactsTest, OnlyADigestFromTheImagesRepositoryCounts) {
+  Json pod = Pod(R"({"containerStatuses":[{"name":"server","imageID":"docker.io/a/q@sha256:1"}]})");
+  pod["spec"]["containers"] = Json::parse(R"([{"name":"server","image":"a/q:latest"}])");
+  EXPECT_EQ(PodFactsOf(pod).pull.digest, "sha256:1");
+  pod["status"]["containerStatuses"][0]["imageID"] = "docker.io/library/import-2026@sha256:1";
+  EXPECT_EQ(PodFactsOf(pod).pull.digest, "");
+}
+
 TEST(PodFactsTest, ATypedExitIsReadOffTheTerminationMessage) {
   const plan::PodFacts facts = PodFactsOf(Pod(R"({"phase":"Running","containerStatuses":[
       {"name":"sidecar","lastState":{"terminated":{"exitCode":1}}},
