@@ -1,5 +1,7 @@
 #include "operator/controllers/inherited_metadata.h"
 
+#include <algorithm>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -44,6 +46,9 @@ Json InheritancePatch(const std::optional<api::InheritedMetadata>& inherited, co
   const auto wanted = inherited.value_or(api::InheritedMetadata());
   inherit("labels", wanted.labels);
   inherit("annotations", wanted.annotations);
+  // Release 0.4 wrote no version, and annotated the internal Secrets. Its records count as
+  // outdated, so that those Secrets are updated once.
+  if (!wanted.annotations.empty()) record["version"] = 2;
   const std::string text = record.is_null() ? "" : DumpJson(record);
   if (text != recorded)
     patch["annotations"][kAnnotationInherited] = text.empty() ? Json() : Json(text);
@@ -67,22 +72,72 @@ Result<std::optional<api::InheritedMetadata>> FindInheritance(kube::Reader& cach
   return inherited;
 }
 
+std::vector<std::string> InternalSecretNames(const std::string& cluster) {
+  std::vector<std::string> names = pki::RetainedSecretNames(cluster);
+  names.push_back(api::MembersSecretName(cluster));
+  return names;
+}
+
+bool IsInternalSecret(const Json& object) {
+  return kube::Text(object, "/kind") == "Secret" &&
+         std::ranges::count(InternalSecretNames(kube::Label(object, api::kLabelCluster)),
+                            kube::Name(object)) > 0;
+}
+
+Json WithInheritance(const std::optional<api::InheritedMetadata>& inherited, Json object) {
+  const Json patch = InheritancePatch(inherited, object);
+  if (!patch.is_null()) object["metadata"].merge_patch(patch);
+  return object;
+}
+
+// A webhook that gives no code denies with 400.
+bool IsAdmissionRefusal(const Status& written) {
+  return !written.ok() && (written.error().code == Code::kPermissionDenied ||
+                           written.error().code == Code::kInvalidArgument);
+}
+
+// The last call of `write` that succeeds has only the annotations that admission requires.
+Status WriteWithRequiredAnnotations(
+    api::InheritedMetadata inherited,
+    const std::function<Status(const api::InheritedMetadata&)>& write) {
+  const api::Labels candidates = std::exchange(inherited.annotations, {});
+  if (Status bare = write(inherited); !IsAdmissionRefusal(bare)) return bare;
+  inherited.annotations = candidates;
+  TRY(write(inherited));
+  for (const auto& [key, value] : candidates) {
+    inherited.annotations.erase(key);
+    Status written = write(inherited);
+    if (IsAdmissionRefusal(written)) {
+      inherited.annotations[key] = value;
+    } else if (!written.ok()) {
+      return written;
+    }
+  }
+  return {};
+}
+
 Status UpdateUnwatched(kube::Client& live, const api::EtcdCluster& cluster,
                        const kube::Resource& resource, const std::string& name) {
   auto object = TRY(kube::FindObject(live, resource, {cluster.meta.namespace_name, name}));
   if (!object || kube::Label(*object, api::kLabelManagedBy) != api::kManagedBy) return {};
-  const Json patch = InheritancePatch(cluster.spec.inherited_metadata, *object);
-  if (patch.is_null()) return {};
-  (*object)["metadata"].merge_patch(patch);
-  TRY(live.Update(resource, *object));
-  return {};
+  const auto update = [&](const api::InheritedMetadata& inherited) -> Status {
+    const Json changed = WithInheritance(inherited, *object);
+    if (changed != *object) *object = TRY(live.Update(resource, changed));
+    return {};
+  };
+  auto inherited = cluster.spec.inherited_metadata.value_or(api::InheritedMetadata());
+  if (!IsInternalSecret(*object)) return update(inherited);
+  // These are real writes, so none of them may add an annotation.
+  const api::Labels current = kube::TextMap(*object, "/metadata/annotations");
+  std::erase_if(inherited.annotations,
+                [&](const auto& one) { return !current.contains(one.first); });
+  return WriteWithRequiredAnnotations(std::move(inherited), update);
 }
 
 Status UpdateSecretsAndPolicy(kube::Client& live, kube::Reader& cached,
                               const api::EtcdCluster& cluster) {
   const std::string& name = cluster.meta.name;
-  std::vector<std::string> secrets = pki::RetainedSecretNames(name);
-  secrets.push_back(api::MembersSecretName(name));
+  std::vector<std::string> secrets = InternalSecretNames(name);
   secrets.push_back(api::ConnectionSecretName(name));
   for (const auto& user : TRY(cached.ListByField(resources::kEtcdUsers, cluster.meta.namespace_name,
                                                  kClusterRefField, name))) {
@@ -96,11 +151,19 @@ Status UpdateSecretsAndPolicy(kube::Client& live, kube::Reader& cached,
 
 }  // namespace
 
-Status InheritMetadata(kube::Reader& cached, Json& object) {
+Status InheritMetadata(kube::Client& plain, kube::Reader& cached, Json& object) {
   const auto inherited = TRY(FindInheritance(cached, object));
-  const Json patch = InheritancePatch(inherited, object);
-  if (!patch.is_null()) object["metadata"].merge_patch(patch);
-  return {};
+  if (!inherited || inherited->annotations.empty() || !IsInternalSecret(object)) {
+    object = WithInheritance(inherited, std::move(object));
+    return {};
+  }
+  return WriteWithRequiredAnnotations(
+      *inherited, [&](const api::InheritedMetadata& some) -> Status {
+        Json candidate = WithInheritance(some, object);
+        TRY(plain.Create(resources::kSecrets, candidate, {.dry_run = true}));
+        object = std::move(candidate);
+        return {};
+      });
 }
 
 Status UpdateInheritedMetadata(kube::Client& live, kube::Reader& cached,
@@ -115,6 +178,7 @@ Status UpdateInheritedMetadata(kube::Client& live, kube::Reader& cached,
         {resources::kPods, api::kLabelArchive}}) {
     const std::string selector = std::string(label) + "=" + cluster.meta.name;
     for (const auto& object : TRY(cached.List(resource, cluster.meta.namespace_name, selector))) {
+      if (kube::Label(*object, api::kLabelManagedBy) != api::kManagedBy) continue;
       Json patch = InheritancePatch(cluster.spec.inherited_metadata, *object);
       if (patch.is_null() || kube::IsDeleting(*object)) continue;
       // These go first, because only an outdated object in the cache causes another attempt.

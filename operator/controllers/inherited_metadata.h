@@ -4,6 +4,9 @@
 // no pod's revision depends on it. An annotation records what an object has inherited. Only those
 // values are ever changed or removed.
 //
+// An annotation can make a tool copy a Secret to other namespaces. So the Secrets with the CA's
+// key, the members' keys and the passwords inherit only those without which admission rejects them.
+//
 // Thread: any.
 #pragma once
 
@@ -12,7 +15,8 @@
 
 namespace quorate::op::controllers {
 
-Status InheritMetadata(kube::Reader& cached, kube::Json& object);
+// `plain` makes dry runs, and must not call this function itself.
+Status InheritMetadata(kube::Client& plain, kube::Reader& cached, kube::Json& object);
 
 // Brings a change of the field to the cluster's existing objects, except for backups and their
 // pods. Makes no request while the cached objects are up to date.
