@@ -26,6 +26,10 @@ api::Encryption EncryptionOf(const api::EtcdCluster& cluster) {
   const std::string_view record = RecordIn(cluster);
   if (const auto phase = api::FromWord<api::Encryption>(record.substr(0, record.find(' '))))
     return *phase;
+  // kubectl replace drops the annotation.
+  const auto& shown = cluster.status.encryption;
+  if (shown && AcceptsBoth(shown->phase) && cluster.status.cluster_id == RecordedClusterId(cluster))
+    return shown->phase;
   const std::string& told = cluster.status.endpoints.client;
   if (told.empty()) return wanted;
   return told.starts_with("https://") ? api::Encryption::kTls : api::Encryption::kPlaintext;

@@ -92,7 +92,7 @@ Result<plan::NetworkPolicyFacts> NetworkPolicies::Observe(const plan::Desired& d
                                                           kube::Reader& reader) {
   plan::NetworkPolicyFacts facts;
   if (!desired.spec().network_policy.enabled) {
-    facts.right = !IsPolicyRecorded(desired);
+    facts.right = !TRY(HasUnwantedPolicy(desired, reader));
     return facts;
   }
   if (operator_namespace_.empty()) {
@@ -158,9 +158,32 @@ Result<NetworkPolicies::Seen> NetworkPolicies::Read(const plan::Desired& desired
   return seen;
 }
 
+Result<bool> NetworkPolicies::HasUnwantedPolicy(const plan::Desired& desired,
+                                                kube::Reader& reader) {
+  const std::int64_t generation = desired.cluster.meta.generation;
+  {
+    MutexLock lock(mutex_);
+    // An EtcdFleet turns the policy on and off without a new generation.
+    if (seen_.erase(desired.uid()) > 0) absent_.erase(desired.uid());
+    if (IsPolicyRecorded(desired)) return true;
+    const auto absent = absent_.find(desired.uid());
+    if (absent != absent_.end() && absent->second == generation) return false;
+  }
+  const auto policy = reader.Get(kube::resources::kNetworkPolicies, {desired.ns(), desired.name()});
+  if (policy.ok() && IsOurs(desired, *policy) && !kube::IsDeleting(*policy)) return true;
+  if (!policy.ok() && !kube::IsNotFound(policy.error()) &&
+      kube::ReasonOf(policy.error()) != kube::Reason::kForbidden) {
+    return policy.error();
+  }
+  MutexLock lock(mutex_);
+  absent_[desired.uid()] = generation;
+  return false;
+}
+
 void NetworkPolicies::Forget(const std::string& cluster_uid) {
   MutexLock lock(mutex_);
   seen_.erase(cluster_uid);
+  absent_.erase(cluster_uid);
 }
 
 plan::Time NetworkPolicies::Now() const {

@@ -1,8 +1,9 @@
 // NetworkPolicies: whether the NetworkPolicy of each cluster matches spec.networkPolicy.
 //
 // These objects are not watched, so that the operator needs no permission to list them. Instead, a
-// correct policy is read again after a minute. A cluster without networkPolicy costs no request: an
-// annotation on the EtcdCluster records whether a policy was ever created and must be deleted.
+// correct policy is read again after a minute. An annotation on the EtcdCluster records that a
+// policy may exist. kubectl replace drops it, so a cluster without networkPolicy costs one request
+// for each generation.
 //
 // The peer port is open to the cluster's members. It is open to all sources while the member list
 // has a member that the operator did not add, because that member's address is not reliably known.
@@ -15,6 +16,7 @@
 // Source: Kubernetes' reference of NetworkPolicy, networking.k8s.io/v1.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -49,12 +51,15 @@ class NetworkPolicies {
   // Returns the cached policy if it is recent enough, otherwise nullopt.
   std::optional<Seen> Remembered(const std::string& cluster_uid);
   Result<Seen> Read(const plan::Desired& desired, kube::Reader& reader);
+  Result<bool> HasUnwantedPolicy(const plan::Desired& desired, kube::Reader& reader);
   plan::Time Now() const;
 
   io::Clock& clock_;
   const std::string operator_namespace_;
   Mutex mutex_;
   std::map<std::string, Seen> seen_ QUORATE_GUARDED_BY(mutex_);  // by cluster UID
+  // By cluster UID: the generation that is known to have no policy.
+  std::map<std::string, std::int64_t> absent_ QUORATE_GUARDED_BY(mutex_);
 };
 
 // The spec of the policy. With `open_peers`, any source may connect to the peer port.

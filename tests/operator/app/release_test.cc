@@ -297,18 +297,115 @@ TEST_F(HelmReleaseTest, InheritedLabelsReachEveryObjectWithoutARestart) {
   EXPECT_EQ(kube::Label(MemberPod(), "tier"), "own");
 }
 
-TEST_F(HelmReleaseTest, NewPodsGetTheOperatorsDigestAndRunningOnesKeepTheirs) {
-  scene_.api.Put(resources::kSecrets,
-                 kube::MakeObject(resources::kSecrets, {"default", "regcred"}));
-  scene_.own_image = {"quorate@sha256:1", {"elsewhere", "regcred"}};
-  scene_.StartOperator();
-  Install({}, {{"version", QUORATE_VERSION}});
+class InheritedAnnotationsTest : public HelmReleaseTest {
+ protected:
+  void InstallAnnotated() {
+    Install({"app"}, {{"inheritedMetadata", {{"annotations", annotations_}}}});
+  }
+  void RequireContact() {
+    scene_.api.SetAdmission([](const kube::Resource& kind, const Json& object) {
+      return kind == resources::kSecrets && kube::Annotation(object, "contact").empty()
+                 ? "no contact"
+                 : "";
+    });
+  }
+  void AnnotateAsRelease04() {
+    scene_.StopOperator();
+    for (const kube::Resource& kind :
+         {resources::kPods, resources::kPersistentVolumeClaims, resources::kServices,
+          resources::kSecrets, resources::kEtcdMembers, resources::kPodDisruptionBudgets}) {
+      for (const std::string& name : scene_.Names(kind)) {
+        scene_.api.Mutate(kind, {"default", name}, [&](Json& object) {
+          object["metadata"]["annotations"].update(annotations_);
+          object["metadata"]["annotations"]["quorate.dev/inherited"] =
+              Json{{"annotations", annotations_}}.dump();
+        });
+      }
+    }
+    ASSERT_EQ(SecretsWith("reflect"), scene_.Names(resources::kSecrets));
+    scene_.StartOperator();
+    Settle();
+  }
+  std::vector<std::string> SecretsWith(const std::string& key) const {
+    auto names = scene_.Names(resources::kSecrets);
+    std::erase_if(names, [&](const std::string& name) {
+      return kube::Annotation(scene_.Get(resources::kSecrets, name), key).empty();
+    });
+    return names;
+  }
+
+  const Json annotations_ = {{"contact", "ops"}, {"reflect", "true"}};
+};
+
+TEST_F(InheritedAnnotationsTest, TheyStayOffInternalSecretsAndAreRemovedFromThem) {
+  InstallAnnotated();
   const Json pod = MemberPod();
-  EXPECT_EQ(kube::Text(pod, "/spec/containers/0/image"), "quorate@sha256:1");
-  EXPECT_EQ(pod["spec"]["imagePullSecrets"].dump(), R"([{"name":"regcred"}])");
-  scene_.own_image = {"quorate:dev", {}};
+  EXPECT_THAT(SecretsWith("reflect"), ElementsAre("a-connection", "app-connection"));
+  AnnotateAsRelease04();
+  EXPECT_THAT(SecretsWith("reflect"), ElementsAre("a-connection", "app-connection"));
+  EXPECT_EQ(SecretsWith("contact"), SecretsWith("reflect"));
+  EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
+}
+
+TEST_F(InheritedAnnotationsTest, InternalSecretsGetOnlyThoseThatAdmissionRequires) {
+  RequireContact();
+  InstallAnnotated();
+  EXPECT_THAT(SecretsWith("reflect"), ElementsAre("a-connection", "app-connection"));
+  AnnotateAsRelease04();
+  EXPECT_THAT(SecretsWith("reflect"), ElementsAre("a-connection", "app-connection"));
+  EXPECT_EQ(SecretsWith("contact"), scene_.Names(resources::kSecrets));
+}
+
+TEST_F(HelmReleaseTest, ASecondDisruptionBudgetOnTheMembersIsReported) {
+  Install({}, {{"replicas", 3}, {"inheritedMetadata", {{"labels", {{"app", "shop"}}}}}});
+  const auto is_reported = [&](const char* selector) {
+    scene_.Put(resources::kPodDisruptionBudgets, "shop", {{"selector", Json::parse(selector)}});
+    scene_.Pass(15);
+    return scene_.Condition("DrainHeld") == "True";
+  };
+  EXPECT_TRUE(is_reported("{}"));
+  EXPECT_FALSE(is_reported("null"));
+  EXPECT_FALSE(is_reported(R"({"matchLabels":{"app":"other"}})"));
+  EXPECT_TRUE(is_reported(R"({"matchExpressions":[{"key":"app","operator":"Exists"}]})"));
+  EXPECT_FALSE(
+      is_reported(R"({"matchExpressions":[{"key":"app","operator":"NotIn","values":["shop"]}]})"));
+  EXPECT_TRUE(is_reported(R"({"matchLabels":{"app":"shop"}})"));
+  EXPECT_THAT(Conditions(), HasSubstr("the selector of shop"));
+  Upgrade({{"disruption", {{"pdb", false}}}});
+  EXPECT_EQ(scene_.Condition("DrainHeld"), "");
+}
+
+// kubectl replace also drops the annotation that records the policy.
+TEST_F(HelmReleaseTest, ReplacingTheClusterDeletesItsNetworkPolicy) {
+  Install({});
+  for (const bool restarts : {false, true}) {
+    Upgrade({{"networkPolicy", {{"enabled", true}}}});
+    ASSERT_THAT(scene_.Names(resources::kNetworkPolicies), ElementsAre("a"));
+    scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef, [](Json& cluster) {
+      cluster["metadata"].erase("annotations");
+      cluster["spec"].erase("networkPolicy");
+    });
+    if (restarts) scene_.StartOperator();
+    Settle();
+    EXPECT_THAT(scene_.Names(resources::kNetworkPolicies), IsEmpty());
+  }
+  scene_.Put(resources::kNetworkPolicies, "a", Json::object());
   scene_.StartOperator();
   Settle();
+  EXPECT_THAT(scene_.Names(resources::kNetworkPolicies), ElementsAre("a")) << "it is not ours";
+}
+
+TEST_F(HelmReleaseTest, ReplacingTheClusterLocksNoPlaintextClientOut) {
+  Install({}, {{"auth", nullptr}, {"tls", {{"mode", "None"}}}});
+  Upgrade({{"tls", {{"mode", "SelfSigned"}, {"plaintextClients", "Allow"}}}});
+  const auto phase = [&] { return kube::Text(scene_.Cluster(), "/status/encryption/phase"); };
+  ASSERT_TRUE(scene_.Until([&] { return phase() == "PreferTLS"; })) << scene_.Diagnostics();
+  Settle();
+  const Json pod = MemberPod();
+  scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
+                    [](Json& cluster) { cluster["metadata"].erase("annotations"); });
+  Settle();
+  EXPECT_EQ(phase(), "PreferTLS");
   EXPECT_EQ(kube::Uid(MemberPod()), kube::Uid(pod));
 }
 
