@@ -208,7 +208,7 @@ wait_for_cluster() {
   local cluster=$1 patience=$2 begin=$SECONDS object line last=""
   while :; do
     object=$("$KUBECTL" get etcdcluster "$cluster" -o json 2>/dev/null) || object='{}'
-    line=$(jq -r '"\(.status.ready // "0/?") ready; \(.status.message // .status.phase // "waiting for the operator")"' <<<"$object")
+    line=$(jq -r '.status.message // .status.phase // "waiting for the operator"' <<<"$object")
     [ "$line" = "$last" ] || say "$cluster: $line"
     last=$line
     if jq -e '.metadata.generation == .status.observedGeneration

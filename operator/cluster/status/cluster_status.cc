@@ -1,6 +1,7 @@
 #include "operator/cluster/status/cluster_status.h"
 
 #include <algorithm>
+#include <chrono>
 #include <functional>
 #include <variant>
 
@@ -14,6 +15,7 @@
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/quotas.h"
 #include "operator/cluster/plan/rollback.h"
+#include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/cluster/status/degraded_message.h"
@@ -115,7 +117,7 @@ std::string PhaseOfStep(const View& view, const plan::Plan& plan) {
     case Operation::kEncrypt:
       return "ChangingEncryption";
     case Operation::kBlocked:
-      return "QuorumLost";
+      return plan::IsElectingLeader(view) ? "Degraded" : "QuorumLost";
     case Operation::kNone:
       break;
   }
@@ -248,6 +250,25 @@ bool IsPlannedRepair(const plan::Plan& plan, const PlannedDowntime& downtime,
   }
 }
 
+// Whether the operation only waits for a member to start, stop or catch up, and not for long.
+bool IsRoutineWait(const View& view, const plan::Plan& plan) {
+  constexpr auto kRoutineWaitMax = std::chrono::seconds(30);
+  if (plan.wait_reason || view.now() - plan.since >= kRoutineWaitMax) return false;
+  // etcd refuses these for a few seconds after the last membership change.
+  if (const plan::Step* failed = plan.step()) {
+    return std::holds_alternative<plan::MemberAdd>(*failed) ||
+           std::holds_alternative<plan::MemberPromote>(*failed);
+  }
+  if (plan.member.empty() && plan.operation != Operation::kScaleUp && !IsRepair(plan)) return false;
+  const auto has_problem = [](const MemberView& member) {
+    const plan::PodFacts* pod = member.pod();
+    return (member.volume() && !member.volume()->problem.empty()) ||
+           (pod && !pod->ready && !pod->terminating && (!pod->problem.empty() || pod->last_exit));
+  };
+  return (plan.operation == Operation::kRoll || !std::ranges::all_of(view.members(), IsReady)) &&
+         std::ranges::none_of(view.members(), has_problem);
+}
+
 // What the cluster does or waits for. While all goes as planned, that is the operation's progress
 // and not the reason for its current step.
 std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanStatus& step,
@@ -264,7 +285,7 @@ std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanSt
   const std::string& progress = found.operation->status.message;
   if (!found.planned) return housekeeping ? progress : SentenceOf(step);
   if (plan.operation == Operation::kMigrate) return SentenceOf(step);  // it counts both clusters
-  if (step.waiting_for.empty()) return progress;
+  if (step.waiting_for.empty() || IsRoutineWait(view, plan)) return progress;
   // What waits at the gate during these operations is a pending update, which UpdateWaits reports.
   const api::OperationType type = found.operation->status.type;
   const bool keeps_spec =
@@ -295,7 +316,7 @@ Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOpe
                       plan.operation != Operation::kRestore && !view.HasQuorum() &&
                       !downtime.explains_outage();
   found.unreachable = silent && !view.observed().tls_problem.empty();
-  found.quorum_lost = silent && !found.unreachable;
+  found.quorum_lost = silent && !found.unreachable && !plan::IsElectingLeader(view);
   const bool busy = IsBusy(view, plan, runs);
   found.progressing = busy || found.planned;
   const bool complete =
@@ -339,7 +360,8 @@ std::string Summary(const api::ClusterStatus& status, const Findings& found) {
   std::string text = status.phase;
   if (status.operation) {
     if (!found.planned) text += "," + std::string(PhaseOf(status.operation->type));
-    if (status.operation->total > 0) {
+    const bool names_operation = !found.planned || status.phase == PhaseOf(status.operation->type);
+    if (names_operation && status.operation->total > 0) {
       text += ":" + std::to_string(status.operation->done) + "/" +
               std::to_string(status.operation->total);
     }
@@ -416,7 +438,7 @@ void SetBackup(const BackupSummary& backups, Conditions& out) {
           "the latest successful backup is " + backups.last.last_successful_name);
 }
 
-void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
+void SetAll(const View& view, const plan::Plan& plan, const Findings& found, const Outcome& outcome,
             const BackupSummary& backups, Conditions& out) {
   SetServing(view, plan, found, out);
   const std::string_view work =
@@ -427,7 +449,7 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
           found.complaint.empty() ? "AllMembersWell" : "MembersUnwell",
           found.complaint.empty() ? "all members are healthy" : found.complaint);
   SetBackup(backups, out);
-  SetWarnings(view, out);
+  SetWarnings(view, outcome.upkeep, out);
   // kstatus expects that Reconciling and Stalled exist only while they are true, and never both.
   const bool stalled = plan.NeedsUser() && !view.spec().paused;
   if (found.progressing && !stalled) {
@@ -489,9 +511,13 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   found.sentence = Sentence(view, plan, status.plan, found);
   if (found.sentence.empty()) found.sentence = found.complaint;
   status.phase = PhaseWord(view, plan, found);
+  // The reason for one step of a repair does not say that the cluster is being repaired.
+  if (found.progressing && !found.planned && IsRepair(plan) && !plan.NeedsUser()) {
+    found.sentence = status.phase + ": " + found.sentence;
+  }
   status.message = found.sentence;
   Conditions conditions(cluster.status.conditions, cluster.meta.generation, now);
-  SetAll(view, plan, found, backups, conditions);
+  SetAll(view, plan, found, outcome, backups, conditions);
   status.conditions = conditions.Take();
   status.summary = Summary(status, found);
   return status;

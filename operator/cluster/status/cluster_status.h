@@ -15,11 +15,13 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "foundation/base/result.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_member.h"
 #include "operator/api/etcd_task.h"
+#include "operator/api/validate.h"
 #include "operator/cluster/plan/desired.h"
 #include "operator/cluster/plan/observed.h"
 #include "operator/cluster/plan/plan.h"
@@ -28,7 +30,8 @@ namespace quorate::op::status {
 
 // The result of the step that was taken in this pass.
 struct Outcome {
-  std::optional<Error> error;  // nullopt: it succeeded, or there was none
+  std::optional<Error> error;            // nullopt: it succeeded, or there was none
+  std::vector<api::Violation> upkeep{};  // what the upkeep before the plan could not write
 };
 
 // The state of this cluster's backups, as SummarizeCluster() finds it.

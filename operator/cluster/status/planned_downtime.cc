@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "operator/api/cluster_identity.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/status/member_status.h"
@@ -64,6 +65,7 @@ PlannedDowntime::PlannedDowntime(const plan::View& view, const plan::Plan& plan,
                                  const std::optional<CurrentOperation>& operation) {
   if (!operation || !operation->running) return;
   if (view.spec().replicas == 0 || view.desired().deleted()) return;  // no member will restart
+  if (plan.NeedsUser() && plan::LossOf(view)) return;  // nothing restarts until the user chooses
   bool others_answer = true;
   bool any_down = false;
   for (const plan::MemberView& member : view.members()) {

@@ -155,6 +155,9 @@ class OperationStatusTest : public testing::TestWithParam<int> {
       if (IsTrue(status->conditions, "Progressing")) {
         EXPECT_EQ(status->phase, phase);
         EXPECT_TRUE(status->message.starts_with(operation.message)) << status->message;
+        if (phase == "Forming" || phase == "ScalingUp" || phase == "Rolling") {
+          EXPECT_EQ(status->message, operation.message);
+        }
       } else {
         EXPECT_EQ(status->phase, "Ready") << "it waits between two phases";
       }
@@ -387,6 +390,9 @@ TEST_P(OperationStatusTest, ADeletedPodIsAFaultAndEveryFaultHasAMessage) {
   for (const api::ClusterStatus& status : written_) {
     EXPECT_FALSE(status.operation) << History();
     EXPECT_TRUE(status.phase == "Ready" || !status.message.empty()) << History();
+    if (status.phase == "Recovering" || status.phase == "Repairing") {
+      EXPECT_THAT(status.message, testing::StartsWith(status.phase + ": "));
+    }
   }
 }
 

@@ -320,8 +320,10 @@ TEST(StatusTest, APlannedRestartThatDoesNotComeBackInTimeIsDegraded) {
   ASSERT_TRUE(world.Silence(restarted));
   const api::ClusterStatus starting = Look(world);
   EXPECT_EQ(starting.summary, "Rolling:0/3");
-  EXPECT_EQ(starting.message, "Rolling update: 0 of 3 members updated; " + restarted +
-                                  " is restarting; waiting for it to be ready");
+  EXPECT_EQ(starting.message, "Rolling update: 0 of 3 members updated");
+  world.Pass(std::chrono::seconds(30));
+  EXPECT_EQ(Look(world).message, "Rolling update: 0 of 3 members updated; " + restarted +
+                                     " is restarting; waiting for it to be ready");
   EXPECT_EQ(StatusOf(starting, "Degraded"), "False");
   world.Pass(kPlannedDowntimeMax);
   const api::ClusterStatus late = Look(world);
