@@ -12,6 +12,7 @@
 #include "tests/peers/etcd.h"
 #include "tests/peers/kube_apiserver.h"
 #include "tests/support/root.h"
+#include "tests/support/user_namespace.h"
 #include "tests/support/wait.h"
 
 namespace quorate::op::app {
@@ -110,10 +111,9 @@ spec: {replicas: 3, version: 3.6.0, tls: {mode: None}}
 )";
 
 TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
-  const std::string namespaces = geteuid() == 0 ? "-m" : "-Urm";
-  if (test::RunCommand({"/usr/bin/unshare", namespaces, "mount", "-t", "tmpfs", "pod", "/var/run"})
+  if (test::RunCommand({"/usr/bin/unshare", "--mount", "mount", "-t", "tmpfs", "pod", "/var/run"})
           .exit != 0)
-    GTEST_SKIP() << "skipped: this user may not create a mount namespace";
+    return test::RerunInUserNamespace("mount a tmpfs");
   InstallCrds();
   const auto write_token = [&](const std::string& token) {
     EXPECT_TRUE(io::WriteFile(disk_, scratch_.path() + "/token", AsBytes(token)).ok());
@@ -127,7 +127,7 @@ TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
     cp "$2" "$1/ca.crt"
     exec env -i KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT="${3##*:}" "$4" \
       --metrics-bind-address=0 --health-probe-bind-address="127.0.0.1:$5")";
-  const ChildProcess program({"/usr/bin/unshare", namespaces, "sh", "-ec", kAsPod, "sh",
+  const ChildProcess program({"/usr/bin/unshare", "--mount", "sh", "-ec", kAsPod, "sh",
                               scratch_.path(), server_->ca_file(), server_->url(),
                               test::Program("quorate-operator"), std::to_string(health_port_)},
                              LogFile());
