@@ -13,7 +13,7 @@ set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 declare -A RUNBOOKS  # the file of each page
-for file in "$ROOT"/docs/troubleshoot/*.md "$ROOT"/docs/backup/restore-{in-place,keys}.md; do
+for file in "$ROOT"/docs/troubleshoot/*.md "$ROOT"/docs/backup/{restore-in-place,restore-keys,rehearsal}.md; do
   [[ $file == */index.md ]] || RUNBOOKS[$(basename "$file" .md)]=$file
 done
 # shellcheck source=blocks.sh
