@@ -1,5 +1,6 @@
 # Seeded disasters against the whole operator and the real backup engine.
 quorate_test(operator_disasters
-  SOURCES backup_pods.cc data_model.cc data_servers.cc disasters_test.cc drill.cc ../../backup/engine/model_cluster.cc
+  SOURCES accounts.cc backup_pods.cc checks.cc data_model.cc data_servers.cc disasters_test.cc drill.cc manifests.cc
+    recreation.cc site.cc ../../backup/engine/model_cluster.cc
   USES scene ctl_app backup_archive backup_offline bolt mvcc sim_cluster sim io base
-  LINKS vendor::json vendor::mimalloc LABELS sim extended COST 20)
+  LINKS vendor::json vendor::mimalloc LABELS sim extended TIMEOUT 300 COST 40)

@@ -1,5 +1,6 @@
 #include "tests/operator/disasters/backup_pods.h"
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <sstream>
@@ -8,10 +9,13 @@
 
 #include "backup/archive/archive_object.h"
 #include "backup/archive/archive_report.h"
+#include "backup/archive/copy_archive.h"
 #include "backup/codec/keys.h"
+#include "backup/contract/database_format.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/offline/hash_kv.h"
 #include "ctl/app/program.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/check.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/strings.h"
@@ -22,12 +26,19 @@ namespace {
 
 constexpr const char* kTerminationLog = "/dev/termination-log";
 
+// All pods share one disk, on which a store has the same path whether it is the first or second.
+std::string OnSharedDisk(std::string text) {
+  const std::size_t at = text.find("/to/backup");
+  if (at != std::string::npos) text.erase(at, std::string_view("/to").size());
+  return text;
+}
+
 // Without the program's name.
 std::vector<std::string> WordsOf(const kube::Json& container) {
   std::vector<std::string> words;
   for (const char* list : {"command", "args"}) {
     for (const kube::Json& word : container.value(list, kube::Json::array()))
-      words.push_back(word.get<std::string>());
+      words.push_back(OnSharedDisk(word.get<std::string>()));
   }
   words.erase(words.begin());
   return words;
@@ -41,8 +52,10 @@ std::string FlagOf(const kube::Json& container, const std::string& name) {
 }
 
 std::optional<std::string> VariableOf(const kube::Json& container, const std::string& name) {
+  // RocksDB cannot write to the simulated disk.
+  if (name == backup_contract::kDatabaseFormatVariable) return std::nullopt;
   for (const kube::Json& variable : container["env"]) {
-    if (kube::Text(variable, "/name") == name) return kube::Text(variable, "/value");
+    if (kube::Text(variable, "/name") == name) return OnSharedDisk(kube::Text(variable, "/value"));
   }
   return std::nullopt;
 }
@@ -105,20 +118,35 @@ class BackupPods::ArchivePod {
           return stopping_;
         },
         [&](const backup::archive::ArchiveProgress& progress) { progress_ = progress; },
-        [&](const std::string& text) { pods_.log_("archiver: " + text); },
+        [&](const std::string& text) { pods_.Log("archiver: " + text); },
         [&](const std::string& key, backup::snapshot::ArchiveTime) {
-          AddToModel(key, options.find_key);
-        }};
+          if (pods_.is_production) AddToModel(key, options.find_key);
+          Copy(options, key);
+        },
+        [&] { Copy(options, std::nullopt); }};
     pods_.servers_.wait_for_changes = [this] { Yield(); };
     const auto client = pods_.servers_.Connect(
-        strings::Split(FlagOf(container, contract::kEndpointsFlag), ','), "");
-    backup::objectstore::DirectoryStore store(pods_.model_.disk, kStoreDirectory);
+        strings::Split(FlagOf(container, contract::kEndpointsFlag), ','), DataServers::kBackupPod);
+    backup::objectstore::DirectoryStore store(pods_.model_.disk, DirectoryOf(kFirstStore));
     static_cast<void>(backup::archive::Archiver(*client, store, clock, options, hooks).Run().ok());
     CHECK(stopping_);
   }
 
+  // Like ArchiveCopier, without its thread. nullopt compares the stores.
+  void Copy(const backup::archive::ArchiveOptions& options, const std::optional<std::string>& key) {
+    if (!VariableOf(pod_["spec"]["containers"][0], backup_contract::kSecondStoreVariable)) return;
+    backup::objectstore::DirectoryStore from(pods_.model_.disk, DirectoryOf(kFirstStore));
+    backup::objectstore::DirectoryStore to(pods_.model_.disk, DirectoryOf(kSecondStore));
+    backup::codec::RateLimiter unlimited(0, pods_.scene_.clock(), [](auto) { return false; });
+    const std::string folder = backup::archive::ClusterFolder(options, "");
+    is_copy_complete_ = key && is_copy_complete_
+                            ? backup::archive::SendArchived(from, *key, to, unlimited).ok()
+                            : backup::archive::CopyArchive(from, folder, to, unlimited).ok();
+    pods_.model_.AddCopies();
+  }
+
   void AddToModel(const std::string& key, const backup::archive::FindKey& find_key) {
-    const std::string path = io::JoinPath(kStoreDirectory, key);
+    const std::string path = io::JoinPath(DirectoryOf(kFirstStore), key);
     const auto bytes =
         backup::archive::OpenSegment(io::ReadFile(pods_.model_.disk, path).value(), key, find_key);
     const auto segment = backup::archive::Segment::Parse(bytes.ok() ? *bytes : "");
@@ -132,13 +160,14 @@ class BackupPods::ArchivePod {
       return {};
     };
     CHECK(segment->ForEach(add).ok());
-    pods_.log_("archived up to write " + std::to_string(*writes.rbegin()) + ": " + key);
-    pods_.model_.AddSegment(path, std::move(writes));
+    pods_.Log("archived up to write " + std::to_string(*writes.rbegin()) + ": " + key);
+    pods_.model_.AddSegment(key, std::move(writes));
   }
 
   BackupPods& pods_;
   const kube::Json pod_;
   backup::archive::ArchiveProgress progress_;
+  bool is_copy_complete_ = false;
   std::mutex mutex_;
   std::condition_variable switched_;
   bool running_ = false;
@@ -146,11 +175,8 @@ class BackupPods::ArchivePod {
   std::thread thread_;
 };
 
-BackupPods::BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Log log)
+BackupPods::BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Logger log)
     : scene_(scene), servers_(servers), model_(model), log_(std::move(log)) {
-  SetStoreReachable(true);
-  for (const char* directory : {"/dev", "/tmp", kStoreDirectory, kKeysDirectory})
-    CHECK(model_.disk.MakeDirectories(directory).ok());
   scene_.nodes.run_job = [this](const kube::Json& pod) { return RunJob(pod); };
   scene_.nodes.run_restore = [this](const kube::Json& pod) { return RunRestore(pod); };
   scene_.archiver_status = [this] {
@@ -168,25 +194,48 @@ BackupPods::BackupPods(app::Scene& scene, DataServers& servers, DataModel& model
 
 BackupPods::~BackupPods() = default;
 
-void BackupPods::SetStoreReachable(bool reachable) {
-  store_reachable_ = reachable;
-  model_.disk.ClearFaults();
-  if (reachable) return;
-  for (const auto operation :
-       {sim::Operation::kOpen, sim::Operation::kRead, sim::Operation::kRemove})
-    model_.disk.Inject({operation, kStoreDirectory, Code::kUnavailable, 0, true});
+void BackupPods::Log(const std::string& text) const {
+  log_(kube::FormatTime(scene_.clock().WallNow()) + " " + text);
+}
+
+void BackupPods::MountFiles(const kube::Json& pod, const kube::Json& container) {
+  for (const kube::Json& mount : container["volumeMounts"]) {
+    const kube::Json& volume =
+        *std::ranges::find_if(pod["spec"]["volumes"],
+                              [&](const kube::Json& one) { return one["name"] == mount["name"]; });
+    const std::string secret = kube::Text(volume, "/secret/secretName");
+    if (secret.empty()) continue;
+    const auto data = kube::TextMap(scene_.Get(kube::resources::kSecrets, secret), "/data");
+    const std::string directory = kube::Text(mount, "/mountPath");
+    CHECK(model_.disk.MakeDirectories(directory).ok());
+    for (const kube::Json& item : volume["secret"].value("items", kube::Json::array())) {
+      const auto found = data.find(kube::Text(item, "/key"));
+      if (found == data.end()) continue;
+      const std::string bytes = DecodeBase64(found->second).value();
+      CHECK(io::WriteFile(model_.disk, io::JoinPath(directory, kube::Text(item, "/path")),
+                          AsBytes(bytes))
+                .ok());
+    }
+  }
+}
+
+std::string BackupPods::RunCommand(const std::vector<std::string>& words) {
+  std::string printed;
+  RunContainer({{"command", {"quoratectl"}}, {"args", words}, {"env", kube::Json::array()}},
+               &printed);
+  return printed;
 }
 
 void BackupPods::KillArchiver() {
   if (!archiver_) return;
   scene_.api.Remove(kube::resources::kPods, kube::RefOf(archiver_->pod()));
-  const bool was_reachable = store_reachable_;
-  SetStoreReachable(false);
+  const bool was_reachable = model_.store_reachable();
+  model_.SetStoreReachable(false);
   archiver_.reset();
-  SetStoreReachable(was_reachable);
+  model_.SetStoreReachable(was_reachable);
 }
 
-BackupPods::Exit BackupPods::RunContainer(const kube::Json& container) {
+BackupPods::Exit BackupPods::RunContainer(const kube::Json& container, std::string* printed) {
   std::stringstream output;
   ctl::cli::Session session(
       {.clock = scene_.clock(),
@@ -201,7 +250,7 @@ BackupPods::Exit BackupPods::RunContainer(const kube::Json& container) {
        .interrupted = [](std::chrono::milliseconds) { return false; },
        .connect =
            [&](const etcdclient::Options& options) {
-             return servers_.Connect(options.endpoints, "");
+             return servers_.Connect(options.endpoints, DataServers::kBackupPod);
            }},
       "quoratectl");
   CHECK(io::RemoveTree(model_.disk, kTerminationLog).ok());
@@ -209,7 +258,8 @@ BackupPods::Exit BackupPods::RunContainer(const kube::Json& container) {
   const ctl::cli::Exit exit = ctl::app::RunProgram(session, words);
   const auto report = io::ReadFile(model_.disk, kTerminationLog);
   Exit result{exit.code, report.ok() ? *report : exit.text};
-  log_(strings::Join(words, " ") + "\n    " + result.message);
+  if (printed != nullptr) *printed = output.str();
+  Log(strings::Join(words, " ") + "\n    " + result.message + (printed ? *printed : ""));
   return result;
 }
 
@@ -227,14 +277,18 @@ std::optional<BackupPods::Exit> BackupPods::RunJob(const kube::Json& pod) {
   }
   if (kube::Name(pod).ends_with("-trial") && std::exchange(fails_next_test_restore, false))
     return Exit{1, R"({"reason":"InvalidArguments","message":"injected"})"};
+  MountFiles(pod, container);
   Exit exit = RunContainer(container);
+  model_.AddCopies();
   if (command != backup_contract::kSaveCommand || exit.code != 0) return exit;
-  const std::string folder =
-      io::JoinPath(kStoreDirectory, kube::Text(ParseJson(exit.message), "/location"));
+  const std::string location = kube::Text(ParseJson(exit.message), "/location");
+  const std::string folder = io::JoinPath(DirectoryOf(kFirstStore), location);
+  model_.saved_accounts[location] = servers_.running()->accounts.Copy();
+  servers_.running()->is_backed_up = true;
   const std::vector<std::string> names = model_.disk.List(folder).value();
   for (const std::string& name : names) {
-    if (name.starts_with("snapshot"))
-      model_.AddSnapshot(io::JoinPath(folder, name), LastWriteIn(servers_.running()->State()));
+    if (is_production && name.starts_with("snapshot"))
+      model_.AddSnapshot(io::JoinPath(location, name), LastWriteIn(servers_.running()->State()));
   }
   return exit;
 }
@@ -243,7 +297,7 @@ BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
   const auto now = scene_.clock().Now();
   const auto failed = failed_restores_.find(kube::Uid(pod));
   if (failed != failed_restores_.end() && now < failed->second.until) return failed->second.exit;
-  const std::string claim = kube::Uid(
+  const std::string claim = VolumeIdOf(
       scene_.Get(kube::resources::kPersistentVolumeClaims, api::VolumeName(kube::Name(pod))));
   if (servers_.volumes.contains(claim)) return {0, R"({"skipped":"true"})"};
   const kube::Json& container = pod["spec"]["initContainers"][0];
@@ -252,6 +306,8 @@ BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
   if (exit.code == 0) {
     servers_.volumes[claim] = std::make_shared<Database>(
         Database::Load(model_.disk, directory + "/member/snap/db").value());
+    servers_.volumes[claim]->accounts =
+        model_.saved_accounts.at(kube::Text(ParseJson(exit.message), "/location")).Copy();
   } else {
     failed_restores_[kube::Uid(pod)] = {exit, now + std::chrono::minutes(1)};
   }

@@ -2,7 +2,8 @@
 //
 // Jobs and restore containers go through quoratectl's own command line. The archive command listens
 // on a port and lists the store in the background, so its pod runs only the Archiver, with the
-// pod's flags and variables. Whatever the pods store is added to the model.
+// pod's flags and variables, and copies each object to the second store at once. Whatever the pods
+// store is added to the model.
 //
 // Ownership: borrows its arguments, and sets the scene's hooks for pods.
 // Thread: one. The archiver has its own, which runs only while the caller waits for it.
@@ -12,31 +13,28 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "tests/operator/app/scene.h"
 #include "tests/operator/disasters/data_servers.h"
 
 namespace quorate::op::disasters {
 
-// Where the pods have the store, and the Secret with its keys.
-inline constexpr const char* kStoreSubPath = "bucket";
-inline constexpr const char* kStoreDirectory = "/backup/bucket";
-inline constexpr const char* kKeysDirectory = "/etc/quorate/backup-keys";
-
 class BackupPods {
  public:
-  using Log = std::function<void(const std::string&)>;
-  BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Log log);
+  using Logger = std::function<void(const std::string&)>;
+  BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Logger log);
   ~BackupPods();
   BackupPods(const BackupPods&) = delete;
   BackupPods& operator=(const BackupPods&) = delete;
 
-  void SetStoreReachable(bool reachable);
-  bool store_reachable() const { return store_reachable_; }
+  // Runs quoratectl, and returns its output.
+  std::string RunCommand(const std::vector<std::string>& words);
   // Removes the archive pod, with the changes that it has not stored yet.
   void KillArchiver();
 
   bool fails_next_test_restore = false;  // of an EtcdRestore, although its source is intact
+  bool is_production = true;             // the model does not count the objects of a rehearsal
 
  private:
   using Exit = sim::EtcdServers::Exit;
@@ -46,15 +44,16 @@ class BackupPods {
     io::Clock::Instant until;
   };
 
-  Exit RunContainer(const kube::Json& container);
+  void Log(const std::string& text) const;
+  void MountFiles(const kube::Json& pod, const kube::Json& container);
+  Exit RunContainer(const kube::Json& container, std::string* printed = nullptr);
   std::optional<Exit> RunJob(const kube::Json& pod);
   Exit RunRestore(const kube::Json& pod);
 
   app::Scene& scene_;
   DataServers& servers_;
   DataModel& model_;
-  const Log log_;
-  bool store_reachable_ = true;
+  const Logger log_;
   std::map<std::string, Backoff> failed_restores_;  // by the UID of the pod
   std::unique_ptr<ArchivePod> archiver_;
 };

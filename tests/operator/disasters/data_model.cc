@@ -3,11 +3,29 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/check.h"
+
 namespace quorate::op::disasters {
 
 WriteId LastWriteIn(const KeyValues& state) {
   const auto last = state.find(kLastWriteKey);
   return last == state.end() ? 0 : std::stoul(last->second);
+}
+
+std::string Describe(const std::optional<WriteId>& write) {
+  return write ? "write " + std::to_string(*write) : "nothing";
+}
+
+std::string DirectoryOf(const std::string& store) {
+  return "/backup/" + store;
+}
+
+DataModel::DataModel() {
+  for (const char* directory : {"/dev", "/tmp", kKeysDirectory})
+    CHECK(disk.MakeDirectories(directory).ok());
+  for (const char* store : {kFirstStore, kSecondStore})
+    CHECK(disk.MakeDirectories(DirectoryOf(store)).ok());
+  CHECK(io::WriteFile(disk, io::JoinPath(kKeysDirectory, "key"), AsBytes(key_)).ok());
 }
 
 KeyValues DataModel::AddWrite(WriteId parent) {
@@ -28,21 +46,32 @@ bool DataModel::Includes(WriteId state, WriteId write) const {
   return state == write;
 }
 
-void DataModel::AddSnapshot(const std::string& path, WriteId state) {
-  intact_.push_back({path, true, {state}});
+void DataModel::AddSnapshot(const std::string& key, WriteId state) {
+  intact_.push_back({kFirstStore, key, true, {state}});
 }
 
-void DataModel::AddSegment(const std::string& path, std::set<WriteId> writes) {
-  intact_.push_back({path, false, std::move(writes)});
+void DataModel::AddSegment(const std::string& key, std::set<WriteId> writes) {
+  intact_.push_back({kFirstStore, key, false, std::move(writes)});
+}
+
+void DataModel::AddCopies() {
+  std::vector<Object> copies;
+  for (Object& object : intact_) {
+    if (object.is_copied) continue;
+    Object copy{kSecondStore, object.key, object.is_snapshot, object.writes, true};
+    object.is_copied = disk.Stat(copy.path()).ok();
+    if (object.is_copied) copies.push_back(std::move(copy));
+  }
+  intact_.insert(intact_.end(), copies.begin(), copies.end());
 }
 
 std::optional<std::string> DataModel::DamageObject(sim::Prng& random) {
   const bool snapshot = random.Chance(350);
   for (auto object = intact_.end(); object != intact_.begin();) {
     --object;
-    const auto file = disk.Stat(object->path);
+    const auto file = disk.Stat(object->path());
     if (object->is_snapshot != snapshot || !file.ok() || random.Chance(400)) continue;
-    std::string path = object->path;
+    std::string path = object->path();
     disk.Damage(path, file->size * (1 + random.Below(7)) / 8, 1);
     intact_.erase(object);
     has_lost_objects_ = true;
@@ -51,24 +80,45 @@ std::optional<std::string> DataModel::DamageObject(sim::Prng& random) {
   return std::nullopt;
 }
 
-void DataModel::LoseAllObjects() {
+void DataModel::EraseStore(const std::string& store) {
+  SetStoreReachable(true);
+  CHECK(io::RemoveTree(disk, DirectoryOf(store)).ok());
+  CHECK(disk.MakeDirectories(DirectoryOf(store)).ok());
+  ForgetDeletedObjects();
+  has_lost_objects_ = true;
+}
+
+void DataModel::SetStoreReachable(bool reachable) {
+  store_reachable_ = reachable;
+  disk.ClearFaults();
+  if (reachable) return;
+  for (const auto operation :
+       {sim::Operation::kOpen, sim::Operation::kRead, sim::Operation::kRemove})
+    disk.Inject({operation, DirectoryOf(kFirstStore), Code::kUnavailable, 0, true});
+}
+
+void DataModel::ReplaceKey() {
+  ++key_.front();
+  CHECK(io::WriteFile(disk, io::JoinPath(kKeysDirectory, "key"), AsBytes(key_)).ok());
   intact_.clear();
   has_lost_objects_ = true;
 }
 
 void DataModel::ForgetDeletedObjects() {
   std::erase_if(intact_, [&](const Object& object) {
-    const auto exists = io::Exists(disk, object.path);
+    const auto exists = io::Exists(disk, object.path());
     return exists.ok() && !*exists;
   });
 }
 
-std::optional<WriteId> DataModel::FindNewestRestorable(WriteId state) {
+std::optional<WriteId> DataModel::FindNewestRestorable(WriteId state, const std::string& store) {
   ForgetDeletedObjects();
   std::set<WriteId> restorable;
   std::set<WriteId> archived;
-  for (const Object& object : intact_)
+  for (const Object& object : intact_) {
+    if (object.store != store) continue;
     (object.is_snapshot ? restorable : archived).insert(object.writes.begin(), object.writes.end());
+  }
   for (const WriteId write : archived) {
     if (restorable.contains(writes_.at(write).parent)) restorable.insert(write);
   }

@@ -1,4 +1,4 @@
-// DataModel: what clients have written, and which of it the backup store could give back.
+// DataModel: what clients have written, and which of it the backup stores could give back.
 //
 // The writes form a tree, because a cluster continues from an earlier state after a restore. The
 // model knows nothing of timelines or revisions: a state is restorable if an intact snapshot has
@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/operator/disasters/accounts.h"
 #include "tests/sim/disk.h"
 
 namespace quorate::op::disasters {
@@ -24,26 +25,42 @@ using KeyValues = std::map<std::string, std::string>;
 // Every write stores its ID in this key.
 inline constexpr const char* kLastWriteKey = "last";
 WriteId LastWriteIn(const KeyValues& state);
+std::string Describe(const std::optional<WriteId>& write);
+
+// The names of the EtcdBackupStores, and where pods have them and the Secret with their key.
+inline constexpr const char* kFirstStore = "s";
+inline constexpr const char* kSecondStore = "far";
+std::string DirectoryOf(const std::string& store);
+inline constexpr const char* kKeysDirectory = "/etc/quorate/backup-keys";
 
 class DataModel {
  public:
+  DataModel();
+
   // Returns the changes of a new write. An empty value deletes its key.
   KeyValues AddWrite(WriteId parent);
   const KeyValues& StateAfter(WriteId write) const { return writes_.at(write).state; }
   // Whether `write` is `state` or one of its ancestors.
   bool Includes(WriteId state, WriteId write) const;
 
-  void AddSnapshot(const std::string& path, WriteId state);
-  void AddSegment(const std::string& path, std::set<WriteId> writes);
+  // Objects are written to the first store.
+  void AddSnapshot(const std::string& key, WriteId state);
+  void AddSegment(const std::string& key, std::set<WriteId> writes);
+  void AddCopies();  // those that have appeared in the second store
   // Flips a bit in one of the newest objects, and returns its path.
   std::optional<std::string> DamageObject(sim::Prng& random);
-  void LoseAllObjects();
+  void EraseStore(const std::string& store);
+  void ReplaceKey();  // no encrypted object can be read afterwards
+  const std::string& key() const { return key_; }
+  void SetStoreReachable(bool reachable);  // the first one
+  bool store_reachable() const { return store_reachable_; }
   bool has_lost_objects() const { return has_lost_objects_; }
 
   // The newest restorable state that `state` includes.
-  std::optional<WriteId> FindNewestRestorable(WriteId state);
+  std::optional<WriteId> FindNewestRestorable(WriteId state, const std::string& store);
 
-  sim::Disk disk{1};  // of all pods; it has the store
+  sim::Disk disk{1};                               // of all pods; it has the stores
+  std::map<std::string, Accounts> saved_accounts;  // by the location of their backup
 
  private:
   struct Write {
@@ -51,9 +68,13 @@ class DataModel {
     KeyValues state{};
   };
   struct Object {
-    std::string path;
+    std::string path() const { return io::JoinPath(DirectoryOf(store), key); }
+
+    std::string store;
+    std::string key;
     bool is_snapshot = false;
     std::set<WriteId> writes;
+    bool is_copied = false;
   };
 
   void ForgetDeletedObjects();
@@ -61,6 +82,8 @@ class DataModel {
   std::vector<Write> writes_{Write{0, {}}};
   std::vector<Object> intact_;  // oldest first
   bool has_lost_objects_ = false;
+  bool store_reachable_ = true;
+  std::string key_ = std::string(32, 'a');
 };
 
 }  // namespace quorate::op::disasters

@@ -1,5 +1,6 @@
 #include "tests/operator/disasters/data_servers.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "backup/offline/hash_kv.h"
@@ -29,6 +30,13 @@ Result<Database> Database::Load(io::Disk& disk, const std::string& path) {
   return database;
 }
 
+std::shared_ptr<Database> Database::Copy() const {
+  auto copy = std::make_shared<Database>();
+  copy->history = history;
+  copy->accounts = accounts.Copy();
+  return copy;
+}
+
 void Database::Write(const KeyValues& changes) {
   const std::int64_t revision = history.revision() + 1;
   const backup::KeyState records = history.StateAt(revision);
@@ -52,6 +60,10 @@ KeyValues Database::State() const {
   KeyValues state = history.StateAt(history.revision());
   for (auto& [key, record] : state) record = std::string(backup::offline::ValueOfRecord(record));
   return state;
+}
+
+std::string VolumeIdOf(const kube::Json& claim) {
+  return kube::Text(claim, "/spec/volumeName").substr(std::string_view("pv-").size());
 }
 
 class DataServers::Watch final : public etcdclient::Stream {
@@ -96,12 +108,22 @@ class DataServers::Watch final : public etcdclient::Stream {
 
 class DataServers::Client final : public etcdclient::Client {
  public:
-  Client(DataServers& servers, std::unique_ptr<etcdclient::Client> world)
-      : servers_(servers), world_(std::move(world)) {}
+  Client(DataServers& servers, std::unique_ptr<etcdclient::Client> world, std::string user)
+      : servers_(servers), world_(std::move(world)), user_(std::move(user)) {}
 
   Status Unary(const etcdclient::Method& method, const MessageLite& request, MessageLite& response,
                const etcdclient::CallOptions& options) override {
     const std::shared_ptr<Database> database = servers_.running();
+    if (std::string_view(method.path).starts_with("/etcdserverpb.Auth/")) {
+      TRY(ReadHeader(options));
+      TRY(database->accounts.Serve(user_ == kBackupPod ? "root" : user_, method, request,
+                                   response));
+      auto* status = dynamic_cast<etcdserverpb::AuthStatusResponse*>(&response);
+      if (status != nullptr && user_ == kBackupPod)
+        status->set_authrevision(1);  // as in the snapshots
+      return {};
+    }
+    if (database && user_ != kBackupPod) TRY(database->accounts.CheckRoot(user_));
     if (auto* range = dynamic_cast<etcdserverpb::RangeResponse*>(&response)) {
       *range->mutable_header() = TRY(ReadHeader(options));
       const auto revision = dynamic_cast<const etcdserverpb::RangeRequest&>(request).revision();
@@ -111,8 +133,6 @@ class DataServers::Client final : public etcdclient::Client {
     TRY(world_->Unary(method, request, response, options));
     if (auto* status = dynamic_cast<etcdserverpb::StatusResponse*>(&response)) {
       status->mutable_header()->set_revision(database->history.revision());
-    } else if (auto* auth = dynamic_cast<etcdserverpb::AuthStatusResponse*>(&response)) {
-      auth->set_authrevision(1);  // as in the snapshots
     } else if (auto* hash = dynamic_cast<etcdserverpb::HashKVResponse*>(&response)) {
       if (dynamic_cast<const etcdserverpb::HashKVRequest&>(request).revision() != 0)
         return Error{Code::kUnimplemented, "only the hash of a restored member is modelled"};
@@ -150,6 +170,7 @@ class DataServers::Client final : public etcdclient::Client {
 
   DataServers& servers_;
   const std::unique_ptr<etcdclient::Client> world_;
+  const std::string user_;
 };
 
 std::optional<DataServers::Exit> DataServers::Start(const kube::Json& pod,
@@ -158,8 +179,21 @@ std::optional<DataServers::Exit> DataServers::Start(const kube::Json& pod,
   if (auto exit = world_.Start(pod, claim_uid)) return exit;
   std::erase_if(claims_, [&](const auto& claim) { return !Running(claim.first); });
   claims_[kube::Uid(pod)] = claim_uid;
+  member_names_[claim_uid] = kube::Name(pod);
   volumes.emplace(claim_uid, joined ? joined : std::make_shared<Database>());
   return std::nullopt;
+}
+
+std::map<std::string, DataServers::Exit> DataServers::Tick() {
+  auto exits = world_.Tick();
+  // The volume of a removed member gets no more writes.
+  const std::shared_ptr<Database> current = running();
+  const std::vector<MemberInfo> all = members();
+  for (auto& [id, database] : volumes) {
+    if (database == current && std::ranges::count(all, member_names_[id], &MemberInfo::name) == 0)
+      database = current->Copy();
+  }
+  return exits;
 }
 
 void DataServers::EraseVolume(const std::string& claim_uid) {
@@ -169,7 +203,7 @@ void DataServers::EraseVolume(const std::string& claim_uid) {
 
 std::unique_ptr<etcdclient::Client> DataServers::Connect(std::vector<std::string> endpoints,
                                                          std::string user) {
-  return std::make_unique<Client>(*this, world_.Connect(std::move(endpoints), std::move(user)));
+  return std::make_unique<Client>(*this, world_.Connect(std::move(endpoints), ""), std::move(user));
 }
 
 std::shared_ptr<Database> DataServers::running() const {

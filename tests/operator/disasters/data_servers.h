@@ -1,7 +1,8 @@
 // DataServers: the simulated etcd servers, with keys on their volumes.
 //
 // sim::EtcdWorld decides on membership and quorum. This adds what backups need: revisions,
-// snapshots and watches. The volumes of one cluster share a Database.
+// snapshots, watches, and accounts that belong to the data. The volumes of a cluster's members
+// share a Database.
 //
 // Thread: one at a time.
 #pragma once
@@ -22,20 +23,31 @@ struct Database {
   // Reads the database file that a restore has written.
   static Result<Database> Load(io::Disk& disk, const std::string& path);
 
+  std::shared_ptr<Database> Copy() const;
   void Write(const KeyValues& changes);
   KeyValues State() const;
 
   backup::Era history;
   std::optional<std::uint32_t> restored_hash;  // HashKV of the file that it was loaded from
+  Accounts accounts;
+  std::shared_ptr<Database> lags_behind;  // set for the copy of a member that has missed writes
+  bool has_served = false;
+  bool is_backed_up = false;  // since it last began to serve
 };
+
+// The UID of the PVC for which this bound PVC's volume was provisioned.
+std::string VolumeIdOf(const kube::Json& claim);
 
 class DataServers final : public sim::EtcdServers {
  public:
+  // The user that backup pods connect as. It has the permissions of root.
+  static constexpr const char* kBackupPod = "backup pod";
+
   std::optional<Exit> Start(const kube::Json& pod, const std::string& claim_uid) override;
   void Stop(const std::string& pod_uid) override { world_.Stop(pod_uid); }
   bool Running(const std::string& pod_uid) const override { return world_.Running(pod_uid); }
   bool Ready(const std::string& pod_uid) const override { return world_.Ready(pod_uid); }
-  std::map<std::string, Exit> Tick() override { return world_.Tick(); }
+  std::map<std::string, Exit> Tick() override;
   void EraseVolume(const std::string& claim_uid) override;
   std::unique_ptr<etcdclient::Client> Connect(std::vector<std::string> endpoints,
                                               std::string user) override;
@@ -44,8 +56,9 @@ class DataServers final : public sim::EtcdServers {
 
   // The database of the running members; null: none is running.
   std::shared_ptr<Database> running() const;
+  void Write(const KeyValues& changes) const { running()->Write(changes); }
 
-  std::map<std::string, std::shared_ptr<Database>> volumes;  // by the UID of the PVC
+  std::map<std::string, std::shared_ptr<Database>> volumes;  // by VolumeIdOf
   std::function<void()> wait_for_changes;  // called by a watch that has nothing to send
 
  private:
@@ -53,7 +66,8 @@ class DataServers final : public sim::EtcdServers {
   class Watch;
 
   sim::EtcdWorld world_;
-  std::map<std::string, std::string> claims_;  // by the UID of the pod
+  std::map<std::string, std::string> claims_;        // by the UID of the pod
+  std::map<std::string, std::string> member_names_;  // by volume
 };
 
 }  // namespace quorate::op::disasters

@@ -3,7 +3,6 @@
 // QUORATE_SEEDS=N runs that many seeds. QUORATE_SEED=N runs one, and prints its log.
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <iostream>
 
 #include "tests/operator/disasters/drill.h"
@@ -12,14 +11,21 @@
 namespace quorate::op::disasters {
 namespace {
 
-std::uint64_t NumberIn(const char* variable, std::uint64_t otherwise) {
-  const char* text = std::getenv(variable);
-  return text != nullptr ? std::strtoull(text, nullptr, 10) : otherwise;
+using Scope = Deletion::Scope;
+
+void ChangeSpec(Drill& drill, sim::Prng& random) {
+  const std::uint64_t percent = random.Below(100);
+  if (percent < 45) return drill.ChangeSpec({{"replicas", random.Chance(700) ? 1 : 3}});
+  if (percent < 80)
+    return drill.ChangeSpec({{"quotas", {{"default", std::to_string(percent) + "Mi"}}}});
+  drill.ChangeSpec({{"config", {{"snapshotCount", 1000 * percent}}}, {"update", nullptr}});
 }
 
 void PrepareDisaster(Drill& drill, sim::Prng& random) {
   drill.Work(random.Below(25));
   if (random.Chance(300)) drill.TakeBackup();
+  if (random.Chance(300)) ChangeSpec(drill, random);
+  if (random.Chance(150)) drill.StartRehearsal(random.Chance(500));
   if (random.Chance(120)) drill.LoseKey();
   if (random.Chance(150)) drill.ReplaceCluster();
   if (random.Chance(150)) drill.CrashOperator();
@@ -29,13 +35,30 @@ void PrepareDisaster(Drill& drill, sim::Prng& random) {
   drill.Work(random.Below(12));
 }
 
-void CauseDisaster(Drill& drill, sim::Prng& random) {
+void CauseRecreation(Drill& drill, sim::Prng& random) {
   const std::uint64_t percent = random.Below(100);
-  if (percent < 25) return drill.LoseQuorum(random.Chance(300) ? 0 : random.Below(12));
-  if (percent < 45) return drill.LoseAllVolumes();
-  if (percent < 57) return drill.RecreateFromStore();
-  if (percent < 80) return drill.RestoreEarlierWrite();
-  if (percent < 86) return drill.RestoreNewest();
+  if (percent < 10) return drill.RecreateFromStore();
+  if (percent < 18) return drill.LoseRegion();
+  if (percent < 30) return drill.Move(random.Chance(300));
+  if (percent < 35) return drill.DeleteProtectedRelease();
+  if (percent < 50) {
+    if (random.Chance(300)) drill.RequestUpdate();
+    return drill.Rebuild();
+  }
+  drill.DeleteAndApply({.scope = static_cast<Scope>(random.Below(3)),
+                        .current_volumes = random.Chance(200) ? 0 : random.Next(),
+                        .old_volumes = random.Chance(500) ? Deletion::kAll : random.Next(),
+                        .survivor_lag = random.Chance(300) ? 0 : random.Below(12),
+                        .outage_seconds = random.Chance(200) ? 10 + random.Below(120) : 0});
+}
+
+void CauseDisaster(Drill& drill, sim::Prng& random) {
+  if (random.Chance(500)) return CauseRecreation(drill, random);
+  const std::uint64_t percent = random.Below(100);
+  if (percent < 28) return drill.LoseQuorum(random.Chance(300) ? 0 : random.Below(12));
+  if (percent < 50) return drill.LoseAllVolumes();
+  if (percent < 78) return drill.RestoreEarlierWrite();
+  if (percent < 85) return drill.RestoreNewest();
   drill.UndoRestore();
 }
 
@@ -75,22 +98,140 @@ TEST(DisastersTest, TheStoreHasNewTimelinesBeforeTheirBaseBackups) {
                          "re-creation: newest, from the store"});
 }
 
+TEST(RecreationTest, CurrentVolumesResumeWithoutTheStore) {
+  Drill drill(1, {.replicas = 1});
+  drill.DeleteAndApply({.outage_seconds = 100'000});
+  ExpectOutcomes(drill, {"re-creation: resumed"});
+}
+
+TEST(RecreationTest, TheStoreComesBeforeVolumesThatARestoreReplaced) {
+  Drill drill(1, {.replicas = 1});
+  drill.Work(25);
+  drill.RestoreEarlierWrite();
+  drill.Work(15);
+  drill.DeleteAndApply({.current_volumes = 0});
+  ExpectOutcomes(drill, {"restore: exact", "re-creation: newest, from the store"});
+}
+
+TEST(RecreationTest, TheStoreComesBeforeOlderVolumesOfRemovedMembers) {
+  Drill drill(1, {});
+  drill.ChangeSpec({{"replicas", 1}});
+  drill.Work(15);
+  drill.DeleteAndApply({.current_volumes = 0});
+  ExpectOutcomes(drill, {"re-creation: newest, from the store"});
+}
+
+TEST(RecreationTest, AMajorityOfTheVolumesGetsAllMembersBack) {
+  Drill drill(1, {.archives = false});
+  drill.DeleteAndApply({.current_volumes = 0b011});
+  drill.AwaitAllMembers();
+  ExpectOutcomes(drill, {"re-creation: resumed"});
+}
+
+TEST(RecreationTest, AMinorityOfTheVolumesIsOfferedForRecovery) {
+  Drill drill(1, {.archives = false});
+  drill.DeleteAndApply({.current_volumes = 0b001});
+  ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from a volume"});
+}
+
+TEST(RecreationTest, TheArchiveComesBeforeALaggingMinority) {
+  Drill drill(1, {});
+  drill.Work(20);
+  drill.DeleteAndApply({.current_volumes = 0b001, .survivor_lag = 15});
+  ExpectOutcomes(drill, {"re-creation: newest, from the store"});
+}
+
+TEST(RecreationTest, ARehearsalIsNotTheNewestState) {
+  for (const bool writes : {false, true}) {
+    Drill drill(1, {.replicas = 1});
+    drill.StartRehearsal(writes);
+    drill.DeleteAndApply({.scope = Scope::kNamespace, .current_volumes = 0});
+    ExpectOutcomes(drill, {"rehearsal", "re-creation: newest, from the store"});
+  }
+}
+
+TEST(RecreationTest, ARebuildHasTheChangesSinceTheLastBackup) {
+  for (const bool archives : {true, false}) {
+    Drill drill(1, {.replicas = 1, .archives = archives});
+    drill.Work(20);
+    drill.ChangeSpec({{"quotas", {{"default", "10Mi"}}}});
+    drill.Rebuild();
+    ExpectOutcomes(drill, {"rebuild: the served spec", "rebuild: newest, from the store"});
+  }
+}
+
+TEST(RecreationTest, ARebuildLacksAnUnapprovedUpdate) {
+  Drill drill(1, {.replicas = 1});
+  drill.RequestUpdate();
+  drill.TakeBackup();
+  drill.Rebuild();
+  ExpectOutcomes(drill, {"rebuild: the served spec"});
+}
+
+TEST(RecreationTest, ASecondRebuildNeedsNoBaseBackup) {
+  Drill drill(1, {.replicas = 1, .authenticates = true});
+  drill.HoldBaseBackups(true);
+  drill.Rebuild();
+  drill.Work(15);
+  drill.Rebuild();
+  ExpectOutcomes(drill, {"rebuild: the served spec", "rebuild: newest, from the store"});
+}
+
+TEST(RecreationTest, AMovedClusterKeepsItsLaterWrites) {
+  for (const bool old_cluster_runs : {false, true}) {
+    Drill drill(1, {.replicas = 1});
+    drill.Move(old_cluster_runs);
+    drill.Work(15);
+    drill.DeleteAndApply({.scope = Scope::kNamespace, .current_volumes = 0});
+    ExpectOutcomes(drill, {"move: newest, from the store", "re-creation: newest, from the store"});
+  }
+}
+
+TEST(RecreationTest, TheSecondStoreSurvivesTheRegion) {
+  Drill drill(1, {.replicas = 1, .copies = true});
+  drill.LoseRegion();
+  ExpectOutcomes(drill, {"loss of the region: newest, from the store"});
+}
+
+TEST(RecreationTest, PasswordsSurviveTheDeletionOfARelease) {
+  Drill drill(1, {.replicas = 1, .archives = false, .authenticates = true});
+  for (int order = 0; order < 5; ++order) drill.DeleteAndApply({.scope = Scope::kRelease});
+  ExpectOutcomes(drill, {"re-creation: resumed"});
+}
+
+TEST(RecreationTest, PasswordsSurviveTheDeletionOfAProtectedRelease) {
+  Drill drill(1, {.replicas = 1, .archives = false, .authenticates = true});
+  drill.DeleteProtectedRelease();
+  ExpectOutcomes(drill, {"refused deletion: resumed"});
+}
+
+TEST(DisastersTest, ARestoreWarnsOfNewerRetainedVolumes) {
+  Drill drill(1, {.archives = false});
+  drill.Work(15);
+  drill.ChangeSpec({{"replicas", 1}});
+  drill.LoseAllVolumes();
+  ExpectOutcomes(drill, {"total loss: another state, with a warning"});
+}
+
 TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
-  const std::uint64_t only = NumberIn("QUORATE_SEED", 0);
+  const std::uint64_t only = test::EnvNumber("QUORATE_SEED", 0);
   const std::uint64_t first = test::FirstSeed();
-  const std::uint64_t count = only != 0 ? 1 : NumberIn("QUORATE_SEEDS", 4);
+  const std::uint64_t count = only != 0 ? 1 : test::EnvNumber("QUORATE_SEEDS", 4);
   std::map<std::string, int> outcomes;
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
     sim::Prng random(seed);
     const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
                                .archives = random.Chance(850),
                                .encrypts = random.Chance(400),
+                               .authenticates = random.Chance(400),
+                               .copies = random.Chance(300),
                                .has_mishaps = random.Chance(500)};
     Drill drill(random.Next(), options);
     for (int disaster = 0; disaster < 5 && !drill.is_over(); ++disaster) {
       if (disaster == 0 || random.Chance(650)) PrepareDisaster(drill, random);
       if (random.Chance(500)) drill.HoldBaseBackups(random.Chance(700));
-      CauseDisaster(drill, random);
+      if (!drill.is_over()) CauseDisaster(drill, random);
+      if (random.Chance(500)) drill.StopOtherSite();
     }
     drill.AwaitAllMembers();
     if (only != 0) std::cout << drill.log();

@@ -1,28 +1,40 @@
 // Drill: a cluster with backups, its clients, and a user who always approves the first choice.
 //
 // Whenever clients reach another database than before, it is compared with the model. After a loss
-// it must be the newest state that a volume or the store could have given, unless the approved
-// choice warned of the newer data, or of its own abandoned writes. A restored cluster must start
-// above every revision that clients have seen, and every EtcdRestore must end.
+// or a re-creation it must be the newest state that any volume or store could have given, unless
+// the approved choice warned of the newer data, or of its own abandoned writes. A cluster that does
+// not serve must offer a choice while anything can be restored. A restored cluster must start above
+// every revision that clients have seen, and every EtcdRestore must end. A rebuilt cluster must get
+// the last served spec, and the clients' passwords must work.
+//
+// drill.cc has the events that an EtcdCluster object survives, recreation.cc has the others, and
+// checks.cc has the user and the checks.
 //
 // Thread: one.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "tests/operator/disasters/backup_pods.h"
+#include "tests/operator/disasters/manifests.h"
+#include "tests/operator/disasters/site.h"
 
 namespace quorate::op::disasters {
 
-struct DrillOptions {
-  int replicas = 3;
-  bool archives = true;
-  bool encrypts = false;
-  bool has_mishaps = false;  // random faults also strike during a restore or a recovery
+struct Deletion {
+  enum class Scope { kCluster, kRelease, kNamespace };
+  static constexpr std::uint64_t kAll = ~std::uint64_t{0};
+
+  Scope scope = Scope::kCluster;
+  // Bit masks of the volumes that survive.
+  std::uint64_t current_volumes = kAll;
+  std::uint64_t old_volumes = kAll;  // kept for an undo, or retained from removed members
+  std::uint64_t survivor_lag = 0;    // in revisions, if one of several current volumes survives
+  std::uint64_t outage_seconds = 0;  // of the first store, when the manifests are applied again
 };
 
 class Drill {
@@ -37,9 +49,16 @@ class Drill {
   void DamageObject();
   void LoseKey();
   void DisconnectStore(std::uint64_t seconds);
-  void FailNextTestRestore() { pods_->fails_next_test_restore = true; }
+  void FailNextTestRestore() { site_->pods.fails_next_test_restore = true; }
   void CrashOperator();
   void ReplaceCluster();  // as kubectl replace does
+  // Applies a merge patch to Git and to the cluster, and waits until it has taken effect.
+  void ChangeSpec(const kube::Json& patch);
+  // Requests an update that nobody approves. REQUIRES: Rebuild is the next disaster.
+  void RequestUpdate();
+  // Restores the cluster in another Kubernetes, under the same name and with the same stores.
+  void StartRehearsal(bool writes);
+  void StopOtherSite() { other_site_.reset(); }
 
   // These return as soon as clients are served again and no EtcdRestore is running.
   void RestoreEarlierWrite();
@@ -47,7 +66,13 @@ class Drill {
   void UndoRestore();
   void LoseQuorum(std::uint64_t survivor_lag);
   void LoseAllVolumes();
-  void RecreateFromStore();  // in an empty Kubernetes
+  void DeleteAndApply(const Deletion& deletion);
+  void DeleteProtectedRelease();  // only the deletion of the EtcdCluster is refused
+  void RecreateFromStore();       // from Git, in an empty Kubernetes
+  void LoseRegion();              // the same after the loss of the first store
+  void Rebuild();                 // from the stored manifests, as the kubectl plugin does
+  // To another Kubernetes and namespace. Git goes on naming the old folder as the source.
+  void Move(bool old_cluster_runs);
 
   // After a failure, or a loss from which nothing can be restored.
   bool is_over() const { return is_over_; }
@@ -63,6 +88,7 @@ class Drill {
     std::optional<WriteId> at_least{};
     std::optional<WriteId> on_volume{};
     bool is_undo = false;
+    bool needs_no_approval = false;
     int approvals = 0;
     std::string warning{};  // of the last approved choice
   };
@@ -72,19 +98,44 @@ class Drill {
     std::string timeline;
     std::chrono::system_clock::time_point time;
   };
+  struct Rehearsal {
+    std::string uid;
+    std::string timeline;
+  };
 
-  void CreateKubernetes(kube::Json cluster_spec);
-  void WriteKey();
-  void RunRestore(kube::Json spec);
-  std::vector<kube::Json> CurrentClaims() const;
+  app::Scene& scene() const { return site_->scene; }
+  kube::Json& spec() { return git_.front()["spec"]; }
 
   void Tick(bool may_write);
-  bool IsReachable() const;
-  void CheckNewDatabase();
+  void Await(const std::string& what, const std::function<bool()>& condition);
+  void RunRestore(kube::Json restore_spec);
+  kube::Json StoreSource(kube::Json target) const;
+  std::vector<Site::Volume> CurrentVolumes() const;
+  void MakeLag(const Site::Volume& volume, std::uint64_t revisions);
+
+  std::unique_ptr<Site> MakeSite(const std::string& name_space);
+  void LetStoresCatchUp();
+  std::vector<Site::Volume> ChooseSurvivors(const Deletion& deletion);
+  Manifests SaveCredentials();
+  void DeleteInAnyOrder(Manifests manifests);
+  void ApplyInAnyOrder(Manifests manifests);
+  // Returns the old site.
+  std::unique_ptr<Site> ReplaceSite(const std::string& name_space);
+  void LoseKubernetes();
+  Manifests GitWithSource(const std::string& store);
+  void Recreate(Manifests manifests);
+  kube::Json Resolve(const std::string& folder);
+
+  void ExpectNewest(const std::string& event);
+  void UpdateNewest();
   void AwaitService();
+  bool IsRehearsal(const std::string& location, const std::string& timeline) const;
   bool ApproveRestores();     // returns whether one is running
   bool ApproveFirstChoice();  // returns whether there is one
   void CauseMishap();
+  void CheckNewDatabase();
+  void CheckPasswords();
+  void CheckStoredManifests(const Manifests& stored);
   void CheckDeadEnd();
 
   void Log(const std::string& text);
@@ -99,8 +150,8 @@ class Drill {
   std::optional<std::string> failure_;
   bool is_over_ = false;
   int objects_ = 0;  // for unique names
-  int lost_keys_ = 0;
   io::Clock::Instant outage_end_;
+  bool holds_base_backups_ = false;
 
   Expectation expected_;
   std::shared_ptr<Database> served_;
@@ -109,10 +160,13 @@ class Drill {
   WriteId last_write_ = 0;
   std::optional<WriteId> before_restore_;
   std::vector<Acknowledged> acknowledged_;
+  std::map<std::string, std::string> passwords_;  // that clients have, by user
 
-  std::unique_ptr<app::Scene> scene_;
-  DataServers* servers_ = nullptr;  // the scene's
-  std::unique_ptr<BackupPods> pods_;
+  Manifests git_;
+  std::string source_folder_;  // that Git names in spec.bootstrap
+  std::vector<Rehearsal> rehearsals_;
+  std::unique_ptr<Site> site_;
+  std::unique_ptr<Site> other_site_;  // a rehearsal, or the cluster from before a move
 };
 
 }  // namespace quorate::op::disasters

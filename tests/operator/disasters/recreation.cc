@@ -1,0 +1,248 @@
+// The events of a Drill in which an EtcdCluster is created over earlier data.
+#include <algorithm>
+#include <utility>
+
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
+#include "tests/operator/disasters/drill.h"
+
+namespace quorate::op::disasters {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+namespace {
+
+Json TakeAny(Manifests& manifests, sim::Prng& random) {
+  std::swap(manifests[random.Below(manifests.size())], manifests.back());
+  Json taken = std::move(manifests.back());
+  manifests.pop_back();
+  return taken;
+}
+
+}  // namespace
+
+std::unique_ptr<Site> Drill::MakeSite(const std::string& name_space) {
+  const std::string prefix = "[" + std::to_string(++objects_) + "] ";
+  return std::make_unique<Site>(
+      random_.Next(), site_ ? scene().clock().Now() : io::Clock::Instant(), name_space, model_,
+      [this, prefix](const std::string& line) { log_ += prefix + line + "\n"; });
+}
+
+// Nobody can know of a restore or a recovery that the stores have had no chance to learn of.
+void Drill::LetStoresCatchUp() {
+  const bool had_outage = scene().clock().Now() < outage_end_ + std::chrono::seconds(30);
+  outage_end_ = {};
+  Work(had_outage ? 40 : 10);
+  if (options_.archives || served_->is_backed_up) return;
+  AwaitAllMembers();
+  TakeBackup();
+}
+
+// Clients whose Secrets are lost read their passwords again.
+Manifests Drill::SaveCredentials() {
+  Manifests secrets;
+  if (options_.authenticates && random_.Chance(600)) {
+    for (const char* name : {"a-ca", "a-root", "shop-connection"})
+      secrets.push_back(scene().Get(resources::kSecrets, name));
+  } else {
+    passwords_.clear();
+  }
+  return secrets;
+}
+
+void Drill::DeleteInAnyOrder(Manifests manifests) {
+  while (!manifests.empty()) {
+    const Json manifest = TakeAny(manifests, random_);
+    Log("* deleting " + kube::Text(manifest, "/kind") + " " + kube::Name(manifest));
+    site_->Delete(manifest);
+    if (random_.Chance(500)) Work(random_.Below(5));
+  }
+}
+
+void Drill::ApplyInAnyOrder(Manifests manifests) {
+  while (!manifests.empty()) {
+    const Json manifest = TakeAny(manifests, random_);
+    const std::string name = kube::Text(manifest, "/kind") + " " + kube::Name(manifest);
+    Log("* applying " + name);
+    Await("the deletion of " + name, [&] { return site_->Apply(manifest); });
+    if (random_.Chance(250)) Work(random_.Below(5));
+  }
+}
+
+Manifests Drill::GitWithSource(const std::string& store) {
+  Manifests manifests = git_;
+  manifests.front()["spec"]["bootstrap"] = {
+      {random_.Chance(500) ? "adopt" : "adoptIfPresent", true},
+      {"restore", {{"storeRef", RefTo(store)}, {"path", source_folder_}, {"newest", true}}}};
+  return manifests;
+}
+
+void Drill::Recreate(Manifests manifests) {
+  const std::shared_ptr<Database> before = served_;
+  const std::string event = expected_.event;
+  ApplyInAnyOrder(std::move(manifests));
+  AwaitService();
+  if (!is_over_ && served_ == before) Count(event + ": resumed");
+  before_restore_.reset();
+  served_->is_backed_up = false;
+}
+
+std::vector<Site::Volume> Drill::ChooseSurvivors(const Deletion& deletion) {
+  std::uint64_t current = deletion.current_volumes;
+  std::uint64_t old = deletion.old_volumes;
+  std::vector<Site::Volume> survivors;
+  for (Site::Volume& volume : site_->Volumes()) {
+    std::uint64_t& mask = volume.database == served_ ? current : old;
+    if (mask % 2 == 1) survivors.push_back(std::move(volume));
+    mask /= 2;
+  }
+  return survivors;
+}
+
+void Drill::DeleteAndApply(const Deletion& deletion) {
+  AwaitAllMembers();
+  LetStoresCatchUp();
+  if (is_over_) return;
+  const std::vector<Site::Volume> survivors = ChooseSurvivors(deletion);
+  if (deletion.scope == Deletion::Scope::kNamespace) {
+    Manifests saved = SaveCredentials();
+    // Their PersistentVolumes are retained, and a tool such as Velero brings the PVCs back.
+    for (const Site::Volume& volume : survivors) saved.push_back(volume.claim);
+    Log("* deleting the namespace");
+    Await("the deletion of the namespace", [&] { return site_->DeleteNamespace(); });
+    if (is_over_) return;
+    site_->CreateNamespace();
+    for (const Json& object : saved) site_->Apply(object);
+  } else {
+    DeleteInAnyOrder(deletion.scope == Deletion::Scope::kRelease ? git_
+                                                                 : Manifests(1, git_.front()));
+    Await("the deletion of the cluster",
+          [&] { return !site_->Exists(git_.front()) && !site_->servers.running(); });
+    for (const Site::Volume& volume : site_->Volumes()) {
+      if (std::ranges::count(survivors, volume.id, &Site::Volume::id) == 0)
+        site_->Delete(volume.claim);
+    }
+  }
+  Work(2 + random_.Below(20));
+  const std::vector<Site::Volume> current = CurrentVolumes();
+  const bool is_complete = std::ssize(current) >= kube::Number(spec(), "/replicas");
+  if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
+  ExpectNewest("re-creation");
+  expected_.needs_no_approval = is_complete && rehearsals_.empty();
+  if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
+  Recreate(GitWithSource(kFirstStore));
+}
+
+void Drill::DeleteProtectedRelease() {
+  ChangeSpec({{"deletionProtection", true}});
+  DeleteInAnyOrder({git_.begin() + 1, git_.end()});
+  Work(2 + random_.Below(20));
+  expected_ = {.event = "refused deletion", .needs_no_approval = true};
+  Recreate(git_);
+  ChangeSpec({{"deletionProtection", nullptr}});
+}
+
+std::unique_ptr<Site> Drill::ReplaceSite(const std::string& name_space) {
+  const Manifests secrets = SaveCredentials();
+  std::unique_ptr<Site> old = std::exchange(site_, MakeSite(name_space));
+  for (const Json& secret : secrets) site_->Apply(secret);
+  HoldBaseBackups(holds_base_backups_);
+  return old;
+}
+
+void Drill::LoseKubernetes() {
+  LetStoresCatchUp();
+  if (is_over_) return;
+  Log("* Kubernetes is lost");
+  ReplaceSite(site_->ns())->pods.KillArchiver();
+}
+
+void Drill::RecreateFromStore() {
+  LoseKubernetes();
+  ExpectNewest("re-creation");
+  Recreate(GitWithSource(kFirstStore));
+}
+
+void Drill::LoseRegion() {
+  if (!options_.copies) return RecreateFromStore();
+  StopOtherSite();
+  Work(10);
+  LoseKubernetes();
+  Log("* the first store is lost");
+  model_.EraseStore(kFirstStore);
+  acknowledged_.clear();
+  ExpectNewest("loss of the region");
+  Recreate(GitWithSource(kSecondStore));
+}
+
+void Drill::Move(bool old_cluster_runs) {
+  LetStoresCatchUp();
+  // Clients stop before a planned move.
+  for (int second = 0; second < 15; ++second) Tick(false);
+  if (is_over_) return;
+  source_folder_ = site_->folder();
+  other_site_ = ReplaceSite("db" + std::to_string(++objects_));
+  if (!old_cluster_runs) StopOtherSite();
+  Log("* moving to " + site_->folder() + (old_cluster_runs ? " beside the old cluster" : ""));
+  acknowledged_.clear();
+  ExpectNewest("move");
+  Recreate(GitWithSource(kFirstStore));
+}
+
+Json Drill::Resolve(const std::string& folder) {
+  std::vector<std::string> words = {"backup", "resolve", folder, "--write-out=json",
+                                    "--store=dir://" + DirectoryOf(kFirstStore)};
+  if (options_.encrypts)
+    words.push_back(
+        backup_contract::Argument(backup_contract::kEncryptionKeysFlag, kKeysDirectory));
+  const Json answer = ParseJson(site_->pods.RunCommand(words));
+  return answer.is_object() ? answer : Json::object();
+}
+
+void Drill::Rebuild() {
+  LoseKubernetes();
+  if (is_over_) return;
+  ExpectNewest("rebuild");
+  const Json answer = Resolve(site_->folder());
+  const Json* items = kube::Find(answer, "/manifests/items");
+  if (answer.contains("obstacle") || items == nullptr) {
+    // The plugin refuses, and the user falls back on Git.
+    if (!model_.has_lost_objects() && rehearsals_.empty())
+      return Fail("the cluster cannot be rebuilt from an intact store");
+    expected_.event = "refused rebuild";
+    return Recreate(GitWithSource(kFirstStore));
+  }
+  Manifests stored(items->begin(), items->end());
+  CheckStoredManifests(stored);
+  stored.front()["spec"]["bootstrap"]["restore"] = StoreSource({{"newest", true}});
+  Recreate(std::move(stored));
+}
+
+void Drill::StartRehearsal(bool writes) {
+  LetStoresCatchUp();
+  if (is_over_ || model_.has_lost_objects() || !rehearsals_.empty()) return;
+  Log(writes ? "* a rehearsal starts, and writes" : "* a rehearsal starts");
+  other_site_ = MakeSite(site_->ns());
+  Site& other = *other_site_;
+  other.pods.is_production = false;
+  Manifests manifests = git_;
+  manifests.front()["spec"]["replicas"] = 1;
+  manifests.front()["spec"]["bootstrap"]["restore"] = StoreSource({{"newest", true}});
+  for (const Json& manifest : manifests) other.Apply(manifest);
+  Await("the rehearsal", [&] { return other.scene.Settled(1); });
+  if (is_over_) return;
+  rehearsals_.push_back({kube::Uid(other.scene.Cluster()), other.Timeline()});
+  // Only production's later writes tell a rehearsal from a real recovery.
+  const WriteId fork = last_write_;
+  Await("a write", [&] { return last_write_ != fork; });
+  if (!options_.archives) TakeBackup();
+  Work(12);
+  if (writes) other.servers.Write(model_.AddWrite(LastWriteIn(other.servers.running()->State())));
+  other.scene.Put(resources::kEtcdBackups, "rehearsed",
+                  {{"clusterRef", RefTo("a")}, {"storeRef", RefTo(kFirstStore)}});
+  for (int second = 0; second < 5; ++second) Tick(false);
+  Count("rehearsal");
+}
+
+}  // namespace quorate::op::disasters
