@@ -50,6 +50,10 @@ rules:
 - apiGroups: [quorate.dev]
   resources: [etcdtasks]
   verbs: [delete]
+# To delete what has been removed from the values of a protected release, which Helm, Argo CD and Flux keep.
+- apiGroups: [quorate.dev]
+  resources: [etcdusers, etcdroles, etcdbackupschedules]
+  verbs: [delete]
 # An EtcdRestore with mode Inspect creates a second cluster.
 - apiGroups: [quorate.dev]
   resources: [etcdclusters]
@@ -104,6 +108,10 @@ rules:
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
+# A pod that gets the operator's pull Secrets keeps those of its ServiceAccount.
+- apiGroups: [""]
+  resources: [serviceaccounts]
+  verbs: [get]
 # For spec.networkPolicy.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]

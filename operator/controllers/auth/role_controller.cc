@@ -8,6 +8,7 @@
 #include "operator/api/access_validate.h"
 #include "operator/controllers/auth/account_removal.h"
 #include "operator/controllers/auth/deleted_accounts.h"
+#include "operator/controllers/kept_object.h"
 #include "operator/controllers/read_object.h"
 
 namespace quorate::op::controllers::auth {
@@ -33,6 +34,10 @@ Result<Requeue> RoleController::Reconcile(const kube::ObjectRef& ref) {
     return Requeue{};
   }
   if (role->meta.deleted) return Remove(*role);
+  if (TRY(SyncKeptObject(live_, cached_, events_, resources::kEtcdRoles, role->meta,
+                         role->spec.cluster_ref.name))) {
+    return Requeue{};
+  }
   const auto cluster = TRY(members_.FindCluster(ref.ns, role->spec.cluster_ref.name));
   if (!cluster) {
     const std::string name = role->spec.cluster_ref.name;

@@ -11,6 +11,7 @@
 #include "operator/api/access_validate.h"
 #include "operator/controllers/auth/account_removal.h"
 #include "operator/controllers/auth/deleted_accounts.h"
+#include "operator/controllers/kept_object.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/read_object.h"
 #include "operator/pki/kept_accounts.h"
@@ -65,6 +66,10 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
     return Requeue{};
   }
   if (user->meta.deleted) return Remove(*user);
+  if (TRY(SyncKeptObject(live_, cached_, events_, resources::kEtcdUsers, user->meta,
+                         user->spec.cluster_ref.name))) {
+    return Requeue{};
+  }
   const auto cluster = TRY(members_.FindCluster(ref.ns, user->spec.cluster_ref.name));
   Outcome outcome;
   std::string fingerprint;
@@ -161,6 +166,7 @@ Status UserController::KeepPassword(const api::EtcdUser& user, const api::EtcdCl
   if (kept_passwords_.Remaining(key, fingerprint, Now()).count() > 0) return {};
   Status stored = pki::EditKeptAccounts(live_, cluster, [&](pki::KeptAccounts& kept) {
     kept.passwords.erase(api::NameInEtcd(user));
+    kept.revoked.erase(api::NameInEtcd(user));
     if (secret.password && secret.generated)
       kept.passwords[api::NameInEtcd(user)] = {*secret.password, *secret.generated};
   });
