@@ -31,6 +31,7 @@ std::optional<AccountRecord> ParseAccountRecord(const std::string& text) {
         names.push_back(name.get<std::string>());
       }
     }
+    if (key == "onWithoutSpec") record.is_on_without_spec = value == true;
     if (!value.is_string()) continue;
     if (key == "data") record.data = value.get<std::string>();
     if (key == "version") record.version = value.get<std::string>();
@@ -54,6 +55,7 @@ std::string FormatAccountRecord(AccountRecord record) {
   if (!record.data.empty()) json["data"] = record.data;
   if (!record.version.empty()) json["version"] = record.version;
   if (record.changed) json["changed"] = api::FormatTime(*record.changed);
+  if (record.is_on_without_spec) json["onWithoutSpec"] = true;
   while (true) {
     json[kDeletedUsersField] = record.deleted_users;
     json[kDeletedRolesField] = record.deleted_roles;

@@ -24,6 +24,7 @@ struct AccountRecord {
   std::string data{};     // the DataIdOf() in which they are known to be absent
   std::string version{};  // of the accounts in that data; empty while authentication is off
   std::optional<api::Time> changed{};
+  bool is_on_without_spec = false;  // authentication came with the data, or was enabled by hand
 
   bool has_deletions() const { return !deleted_users.empty() || !deleted_roles.empty(); }
   bool operator==(const AccountRecord&) const = default;

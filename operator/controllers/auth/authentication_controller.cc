@@ -104,8 +104,11 @@ Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& clust
   const std::string problem = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
                                                         : TRY(Disable(cluster, *is_on, admin));
   const bool switched = problem.empty() && *is_on != cluster.spec.auth.enabled;
-  const auto record = ReviewAccounts(cluster, accounts, switched, Now());
-  if (record.ok()) TRY(WriteAccountRecord(live_, cluster, *record));
+  auto record = ReviewAccounts(cluster, accounts, switched, Now());
+  if (record.ok()) {
+    record->is_on_without_spec = *is_on && !cluster.spec.auth.enabled && !switched;
+    TRY(WriteAccountRecord(live_, cluster, *record));
+  }
   if (record.ok() && (*is_on || switched)) TRY(FinishRemovals(live_, cluster, accounts, Now()));
   if (!record.ok() && problem.empty())
     return "cannot check for deleted users and roles: " + record.error().message;
