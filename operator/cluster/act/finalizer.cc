@@ -4,6 +4,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/steps.h"
 #include "operator/kube/resource.h"
+#include "operator/pki/kept_accounts.h"
 #include "operator/pki/secret_store.h"
 
 namespace quorate::op::act {
@@ -36,6 +37,7 @@ Status Do(const Context& context, const plan::RemoveFinalizer&) {
   if (!cluster.ok() && kube::IsNotFound(cluster.error())) return {};
   if (!cluster.ok()) return cluster.error();
   if (!cluster->meta.deleted) return OutOfDate("the cluster is not being deleted");
+  TRY(pki::KeepPasswordsWithData(context.kube, *cluster));
   // Secrets that the operator may not delete do not hold up the deletion of the cluster.
   Status cleaned = pki::DeleteSecretsWithoutData(context.kube, *cluster);
   if (!cleaned.ok()) {

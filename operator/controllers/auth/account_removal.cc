@@ -7,6 +7,7 @@
 #include "operator/api/names.h"
 #include "operator/controllers/auth/deleted_accounts.h"
 #include "operator/controllers/final_backup.h"
+#include "operator/controllers/kept_object.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/encryption.h"
@@ -21,6 +22,10 @@ namespace resources = kube::resources;
 
 // GitOps may apply the users only once their cluster is Ready.
 constexpr std::chrono::hours kLateUserGrace{1};
+// Objects that are deleted within this time of each other count as one deleted release.
+constexpr std::chrono::minutes kReleaseDeletionSpan{10};
+// How long a protected cluster waits for the users of a deleted release to be applied again.
+constexpr std::chrono::days kReapplyGrace{7};
 
 std::set<std::string>& NamesToRemove(pki::KeptAccounts& kept, AccountKind kind) {
   return kind == AccountKind::kUser ? kept.users_to_remove : kept.roles_to_remove;
@@ -72,6 +77,40 @@ Result<std::set<std::string>> DeclaredNames(kube::Client& live, const api::EtcdC
   return names;
 }
 
+Status RevokePassword(kube::Client& live, const api::EtcdCluster& cluster, AccountKind kind,
+                      const std::string& name, api::Time now) {
+  return pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
+    if (kept.passwords.empty() && kept.revoked.empty()) return;
+    std::erase_if(kept.deletions,
+                  [&](const auto& one) { return one.second < now - kReleaseDeletionSpan; });
+    kept.deletions[(kind == AccountKind::kUser ? "user/" : "role/") + name] = now;
+    if (kind != AccountKind::kUser) return;
+    if (auto entry = kept.passwords.extract(name)) {
+      entry.mapped().expires = now + kReleaseDeletionSpan;
+      kept.revoked[name] = entry.mapped();
+    }
+  });
+}
+
+// Call it after RevokePassword. It reads the cluster again, because its finalizer may have run
+// between the first read and the revocation.
+Status ReinstateIfReleaseIsDeleted(kube::Client& live, api::EtcdCluster cluster, api::Time now) {
+  const auto object = TRY(kube::FindObject(live, resources::kEtcdClusters,
+                                           {cluster.meta.namespace_name, cluster.meta.name}));
+  if (!object || kube::IsDeleting(*object)) {
+    cluster.meta.deleted = now;
+    return pki::KeepPasswordsWithData(live, cluster);
+  }
+  // The refused deletion of a protected cluster leaves no trace, except that its accounts are gone.
+  if (!cluster.spec.deletion_protection || ListsNoUsers(*object)) return {};
+  for (const AccountKind kind : {AccountKind::kUser, AccountKind::kRole}) {
+    if (!TRY(DeclaredNames(live, cluster, kind)).empty()) return {};
+  }
+  return pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
+    if (kept.deletions.size() > 1) pki::ReinstatePasswords(kept, now, now + kReapplyGrace);
+  });
+}
+
 Status FinishRemovalsOfKind(kube::Client& live, const api::EtcdCluster& cluster,
                             access::Accounts& accounts, AccountKind kind,
                             const std::set<std::string>& names, api::Time now) {
@@ -114,9 +153,8 @@ Result<Hindrance> RemoveAccount(kube::Client& live, const MemberAccess& members,
                                    : TRY(RemoveNow(members, *found, kind, name));
   if (hindrance) return hindrance;
   if (!hibernates) TRY(RecordDeletion(live, cluster, kind, name, now));
-  TRY(pki::EditKeptAccounts(live, *found, [&](pki::KeptAccounts& kept) {
-    if (kind == AccountKind::kUser) kept.passwords.erase(name);
-  }));
+  TRY(RevokePassword(live, *found, kind, name, now));
+  TRY(ReinstateIfReleaseIsDeleted(live, *found, now));
   return Hindrance();
 }
 
@@ -124,8 +162,11 @@ Status FinishRemovals(kube::Client& live, const api::EtcdCluster& cluster,
                       access::Accounts& accounts, api::Time now) {
   pki::KeptAccounts noted;
   TRY(pki::EditKeptAccounts(live, cluster, [&](pki::KeptAccounts& kept) {
-    std::erase_if(kept.passwords,
-                  [&](const auto& one) { return one.second.expires.value_or(now) < now; });
+    const auto has_expired = [&](const auto& one) {
+      return one.second.expires.value_or(now) < now;
+    };
+    std::erase_if(kept.passwords, has_expired);
+    std::erase_if(kept.revoked, has_expired);
     // The accounts of a migration's source are not those that an earlier cluster has deleted.
     const auto& bootstrap = cluster.spec.bootstrap;
     if (bootstrap && bootstrap->migrate_from && !api::HadUid(cluster, kept.removals_of)) {

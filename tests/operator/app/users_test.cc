@@ -20,7 +20,7 @@ class UsersAndRolesTest : public testing::Test {
   UsersAndRolesTest() {
     WiringOptions wiring;
     wiring.options.leader_elect = false;
-    wiring.options.server_image_repository = "quorate";
+    wiring.image = "quorate";
     wiring.members_by_pod_ip = false;
     wiring.connect =
         [this](etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
