@@ -52,10 +52,13 @@ backup:
 
 # Any other fields of the EtcdCluster's spec. They take precedence over the values above, and null unsets one.
 spec: {}
-# Additional labels of all objects of the release, and of those that the operator creates for it.
+# Additional labels of all objects of the release.
 commonLabels: {}
 # Additional annotations of the same objects.
 commonAnnotations: {}
+# Whether the operator's pods, PVCs, Services and Secrets get them too. By default they do, unless Helm can see that the
+# cluster has run without them, as with chart 0.3.
+inheritMetadata: null
 # Whether global.imageRegistry, global.imagePullSecrets and global.storageClass apply. By default they do if Helm can
 # see that the cluster is new or uses them already. With helm template or Argo CD it cannot, so set true.
 useGlobal: null

@@ -47,6 +47,7 @@ properties:
   spec: {crd: etcdclusters}
   commonLabels: {type: object, additionalProperties: {type: string}}
   commonAnnotations: {type: object, additionalProperties: {type: string}}
+  inheritMetadata: {type: boolean}
   test:
     type: object
     properties:

@@ -3,22 +3,19 @@
 
 import json
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
-import threading
 import unittest
-from collections.abc import Iterator
-from contextlib import contextmanager
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
 import yaml
+from lookup_server import API, KINDS, PVC, api_server
 
 ROOT = Path(__file__).resolve().parents[2]
-API = "quorate.dev/v1alpha1"
-KINDS = ("EtcdCluster", "EtcdUser", "EtcdRole", "EtcdBackupStore", "EtcdBackupSchedule")
+RECORD = "helm.quorate.dev/release"
 GLOBAL = "global: {imageRegistry: mirror.example, imagePullSecrets: [a, {name: b}], storageClass: fast, team: x}\n"
 EVERY_KIND = "users: {app: {readWrite: [/app/]}}\nbackup: {store: {pvc: {claimName: backups}}}"
 
@@ -27,9 +24,9 @@ class HelmError(Exception):
     pass
 
 
-def render(values: str, *flags: str) -> dict[str, Any]:
+def render(values: str, *flags: str, chart: Path = ROOT / "helm/quorate-cluster") -> dict[str, Any]:
     """Returns the objects of the release c by kind."""
-    command = [sys.argv[1], "template", "c", str(ROOT / "helm/quorate-cluster"), "-n", "db", "-f", "-"]
+    command = [sys.argv[1], "template", "c", str(chart), "-n", "db", "-f", "-"]
     command += ["--kube-version=1.30.0", f"--api-versions={API}", *flags]
     result = subprocess.run(command, input=values, capture_output=True, text=True, check=False)
     if result.returncode:
@@ -37,33 +34,9 @@ def render(values: str, *flags: str) -> dict[str, Any]:
     return {found["kind"]: found for found in yaml.safe_load_all(result.stdout) if found}
 
 
-@contextmanager
-def api_server(*objects: dict[str, Any]) -> Iterator[list[str]]:
-    """Serves these objects to the templates' lookups, and yields the flags with which Helm connects."""
-    resources = [{"name": kind.lower() + "s", "kind": kind, "namespaced": True, "verbs": ["get"]} for kind in KINDS]
-    replies: dict[str, Any] = {
-        "/version": {"major": "1", "minor": "30", "gitVersion": "v1.30.0"},
-        "/apis": {"groups": [{"name": "quorate.dev", "versions": [{"groupVersion": API, "version": "v1alpha1"}]}]},
-        f"/apis/{API}": {"groupVersion": API, "resources": resources},
-        f"/apis/{API}/namespaces/db/etcdclusters": {"apiVersion": API, "kind": "EtcdClusterList", "items": []},
-    }
-    replies |= {f"/apis/{API}/namespaces/db/{one['kind'].lower()}s/{one['metadata']['name']}": one for one in objects}
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_GET(self) -> None:
-            reply = replies.get(self.path.partition("?")[0])
-            self.send_response_only(200 if reply else 404)
-            self.send_header("Content-Type", "application/json")
-            self.end_headers()
-            self.wfile.write(json.dumps(reply).encode())
-
-    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server, tempfile.NamedTemporaryFile() as kubeconfig:
-        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
-        flags = ["--dry-run=server", "--disable-openapi-validation", "--take-ownership"]
-        try:
-            yield [*flags, f"--kubeconfig={kubeconfig.name}", f"--kube-apiserver=http://127.0.0.1:{server.server_port}"]
-        finally:
-            server.shutdown()
+def volume(cluster: str, storage_class: str, annotations: dict[str, str]) -> dict[str, Any]:
+    metadata = {"name": "data", "labels": {"quorate.dev/cluster": cluster}, "annotations": annotations}
+    return {"apiVersion": "v1", "kind": PVC, "metadata": metadata, "spec": {"storageClassName": storage_class}}
 
 
 class ClusterValuesTest(unittest.TestCase):
@@ -161,10 +134,45 @@ class ClusterValuesTest(unittest.TestCase):
 
     def test_global_values_do_not_change_a_cluster_that_may_run_without_them(self) -> None:
         old = render("")["EtcdCluster"]
-        old["metadata"].pop("annotations", None)
+        del old["metadata"]["annotations"]["helm.quorate.dev/use-global"]
         self.assertEqual(render(GLOBAL)["EtcdCluster"], old)
         with api_server(old) as flags:
             self.assertEqual(render(GLOBAL, "--is-upgrade", *flags)["EtcdCluster"], old)
+
+    def test_a_reinstall_keeps_the_class_and_the_labels_of_its_volumes(self) -> None:
+        for kept, applies in ((volume("c", "slow", {}), False), (volume("other", "slow", {}), True),
+                              (volume("c", "fast", {"quorate.dev/inherited": "{}"}), True)):
+            with self.subTest(kept), api_server(kept) as flags:
+                spec = render(GLOBAL + "commonLabels: {app: shop}", *flags)["EtcdCluster"]["spec"]
+                found = {"image" in spec, "storageClassName" in spec["storage"], "inheritedMetadata" in spec}
+                self.assertEqual(found, {applies})
+
+    def test_a_release_of_chart_0_3_passes_its_labels_on_once_it_opts_in(self) -> None:
+        cluster = render("")["EtcdCluster"]
+        cluster["metadata"] |= {"labels": {"helm.sh/chart": "etcd-0.3.0_0123"}, "annotations": {}}
+        for more, inherits in (("", False), ("", False), ("inheritMetadata: true", True), ("", True)):
+            with api_server(cluster) as flags:
+                cluster = render("commonLabels: {app: shop}\n" + more, "--is-upgrade", *flags)["EtcdCluster"]
+            self.assertEqual("inheritedMetadata" in cluster["spec"], inherits)
+
+    def test_a_protected_release_is_kept_and_lists_its_objects(self) -> None:
+        argo, flux = "argocd.argoproj.io/sync-options", "kustomize.toolkit.fluxcd.io/prune"
+        protected = EVERY_KIND + "\nspec: {deletionProtection: true}\ncommonAnnotations: "
+        objects = render(protected + f"{{{argo}: Validate=false}}")
+        for kind in KINDS:
+            self.assert_has(objects[kind]["metadata"]["annotations"],
+                            f"{argo}: Validate=false,Delete=false,Prune=false\n{flux}: disabled")
+        self.assertCountEqual(json.loads(objects["EtcdCluster"]["metadata"]["annotations"][RECORD])["objects"],
+                              ["EtcdUser/c-app", "EtcdRole/c-app", "EtcdBackupSchedule/c"])
+        own = render(protected + "{helm.sh/resource-policy: keep}")["EtcdCluster"]["metadata"]["annotations"]
+        self.assert_has(own, f"{{{argo}: Delete=false, {flux}: null, {RECORD}: '{{}}'}}")
+
+    def test_reused_values_without_a_backup_section_get_the_schedule(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            chart = shutil.copytree(ROOT / "helm/quorate-cluster", Path(directory, "reused"))
+            (chart / "values.yaml").write_text("replicas: 3")
+            self.assertEqual(render("backup: {existingStore: s}", chart=chart), render("backup: {existingStore: s}"))
+        self.assertNotIn("EtcdBackupSchedule", render("backup: {existingStore: s, schedule: null}"))
 
     def test_own_values_take_precedence_over_global_ones(self) -> None:
         objects = render(GLOBAL + "useGlobal: true\nstorage: {storageClassName: own}\nspec: {server: Etcd}")

@@ -3,13 +3,13 @@
 {{- $values := include "quorate-cluster.values" . | fromJson }}
 {{- $spec := dict }}
 {{- $image := dict }}
-{{- with $values.global.imageRegistry }}
+{{- with kindIs "string" $values.global.imageRegistry | ternary $values.global.imageRegistry "" }}
   {{- $repository := eq (toString $values.spec.server) "Etcd" | ternary "quay.io/coreos/etcd" (include "quorate-cluster.repository" $) }}
   {{- $_ := set $image "repository" (include "quorate-cluster.inRegistry" (list . $repository)) }}
 {{- end }}
 {{- if kindIs "slice" $values.global.imagePullSecrets }}
   {{- range $values.global.imagePullSecrets }}
-    {{- $secret := kindIs "map" . | ternary . (dict "name" .) }}
+    {{- $secret := pick (kindIs "map" . | ternary . (dict "name" .)) "name" }}
     {{- $_ := set $image "pullSecrets" (append (default list $image.pullSecrets) $secret | uniq) }}
   {{- end }}
 {{- end }}
@@ -29,17 +29,22 @@
 {{- /*
 Non-empty if there are global values that do not apply. A cluster from chart 0.3 runs without them, and applying them
 would restart its members and replace its volumes. So by default they apply only if the API server shows that the cluster
-is new or uses them already.
+is new or uses them already. Kept volumes of another class show that it did not use them.
 */}}
 {{- define "quorate-cluster.ignoresGlobal" -}}
-{{- if include "quorate-cluster.globalSpec" . | fromJson }}
+{{- $global := include "quorate-cluster.globalSpec" . | fromJson }}
+{{- if $global }}
   {{- $use := .Values.useGlobal }}
-  {{- if and (kindIs "invalid" $use) (.Capabilities.APIVersions.Has "quorate.dev/v1alpha1") }}
-    {{- with lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace (include "quorate-cluster.name" .) }}
-      {{- $use = dig "metadata" "annotations" "helm.quorate.dev/use-global" "" . }}
-    {{- else }}
-      {{- /* Without an API server, not even an empty list is found. */}}
-      {{- $use = lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace "" }}
+  {{- if kindIs "invalid" $use }}
+    {{- include "quorate-cluster.lookUpExisting" . }}
+    {{- $use = .existing.visible }}
+    {{- with .existing.cluster }}{{ $use = dig "annotations" "helm.quorate.dev/use-global" "" .metadata }}{{ end }}
+    {{- $hasOwnClass := or (.Values.storage).storageClassName (kindIs "string" ((.Values.spec).storage).storageClassName) }}
+    {{- if and .existing.volumes $global.storage (not $hasOwnClass) }}
+      {{- $use = false }}
+      {{- range .existing.volumes }}
+        {{- $use = or $use (eq (default "" .spec.storageClassName) $global.storage.storageClassName) }}
+      {{- end }}
     {{- end }}
   {{- end }}
   {{- if not $use }}yes{{ end }}

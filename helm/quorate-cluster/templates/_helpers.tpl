@@ -54,7 +54,7 @@ labels:
         "app.kubernetes.io/managed-by" $chart.Release.Service
         "helm.sh/chart" (printf "%s-%s" $chart.Chart.Name $chart.Chart.Version | replace "+" "_" | trunc 63 | trimAll "-_.") }}
   {{- merge $own $values.commonLabels | toYaml | nindent 2 }}
-{{- with $values.commonAnnotations }}
+{{- with merge (include "quorate-cluster.keepAnnotations" . | fromJson) (default dict $values.commonAnnotations) }}
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -93,7 +93,9 @@ annotations:
 {{- if not (or $bootstrap.migrateFrom (and $bootstrap.restore (not $bootstrap.restore.newest))) }}
 {{- $_ := set $spec "bootstrap" (set $bootstrap "adoptIfPresent" true) }}
 {{- end }}
+{{- if not (include "quorate-cluster.withholdsMetadata" .) }}
 {{- with include "quorate-cluster.commonMetadata" . | fromJson }}{{ $_ := set $spec "inheritedMetadata" . }}{{ end }}
+{{- end }}
 {{- /* A null in spec removes what another value has set, so spec is merged before it is converted. */}}
 {{- $spec = mergeOverwrite $spec (default dict .Values.spec | toJson | fromJson) }}
 {{- include "quorate-cluster.convert" (dict "value" $spec "path" ".spec" "conversions" (.Files.Get "files/conversions.json" | fromJson)) }}
@@ -122,7 +124,7 @@ annotations:
   {{- $image.repository }}@{{ $image.digest }}
 {{- else if $image.repository }}
   {{- $image.repository }}:{{ default $spec.version $image.tag }}
-{{- else if and $values.global.imageRegistry (not (include "quorate-cluster.ignoresGlobal" .)) }}
+{{- else if and (include "quorate-cluster.globalSpec" . | fromJson | dig "image" "repository" "") (not (include "quorate-cluster.ignoresGlobal" .)) }}
   {{- include "quorate-cluster.inRegistry" (list $values.global.imageRegistry $repository) }}:{{ .Chart.AppVersion }}
 {{- else }}
   {{- $repository }}:{{ .Chart.AppVersion }}

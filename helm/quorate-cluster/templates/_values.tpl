@@ -7,6 +7,11 @@
 {{- range list "global" "storage" "auth" "backup" "spec" "commonLabels" "test" }}
   {{- if not (hasKey $root.value .) }}{{ $_ := set $root.value . (get $defaults . | default dict) }}{{ end }}
 {{- end }}
+{{- /* With --reuse-values they stay lost when the section is filled later. Only the defaults have both store keys. */}}
+{{- $backup := $root.value.backup }}
+{{- if not (or (pick $backup "schedule" "timeZone" "verification") (and (hasKey $backup "store") (hasKey $backup "existingStore"))) }}
+  {{- $_ := merge $backup (dict "schedule" "0 3 * * *" "timeZone" "UTC" "verification" "Restore") }}
+{{- end }}
 {{- toJson $root.value }}
 {{- end }}
 

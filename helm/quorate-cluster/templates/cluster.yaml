@@ -7,6 +7,7 @@ metadata:
   {{- else }}
   {{- $metadata = merge (dict "annotations" (dict "helm.quorate.dev/use-global" "true")) $metadata }}
   {{- end }}
-  {{- toYaml $metadata | nindent 2 }}
+  {{- $record := dict "helm.quorate.dev/release" (include "quorate-cluster.releaseRecord" .) }}
+  {{- merge (dict "annotations" $record) $metadata | toYaml | nindent 2 }}
 spec:
   {{- include "quorate-cluster.spec" . | nindent 2 }}

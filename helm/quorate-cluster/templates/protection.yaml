@@ -7,6 +7,8 @@ metadata:
   {{- $name := printf "%s.deletion-protection" (include "quorate-cluster.name" .) }}
   {{- $metadata := include "quorate-cluster.metadata" (list . "PodDisruptionBudget" $name) | fromYaml }}
   {{- $hook := dict "helm.sh/hook" "pre-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- /* Before the hooks of a parent chart. */}}
+  {{- $_ := set $hook "helm.sh/hook-weight" "-2000000000" }}
   {{- merge (dict "annotations" $hook) $metadata | toYaml | nindent 2 }}
 spec:
   maxUnavailable: 1

@@ -1,0 +1,45 @@
+{{- /*
+Sets .existing in the chart's context, once: the live EtcdCluster as .cluster, or else the PVCs that an earlier one has
+left as .volumes. Without an API server, as under helm template, .visible is false.
+*/}}
+{{- define "quorate-cluster.lookUpExisting" -}}
+{{- if not (hasKey . "existing") }}
+  {{- $existing := dict "volumes" list }}
+  {{- $name := include "quorate-cluster.name" . }}
+  {{- if .Capabilities.APIVersions.Has "quorate.dev/v1alpha1" }}
+    {{- $_ := set $existing "cluster" (lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace $name) }}
+    {{- /* Without an API server, not even an empty list is found. */}}
+    {{- $found := or $existing.cluster (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") }}
+    {{- $_ = set $existing "visible" (not (empty $found)) }}
+    {{- range $found.items }}
+      {{- if and (eq (dig "labels" "quorate.dev/cluster" "" .metadata) $name) (not .metadata.deletionTimestamp) }}
+        {{- $_ = set $existing "volumes" (append $existing.volumes .) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+  {{- $_ := set . "existing" $existing }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Non-empty if there are common labels or annotations that stay off the operator's objects. Chart 0.3 did not pass them on,
+and a new label can put running members under a second PodDisruptionBudget. Chart 0.4 did, so that is the default.
+*/}}
+{{- define "quorate-cluster.withholdsMetadata" -}}
+{{- if include "quorate-cluster.commonMetadata" . | fromJson }}
+  {{- $inherit := .Values.inheritMetadata }}
+  {{- if kindIs "invalid" $inherit }}
+    {{- include "quorate-cluster.lookUpExisting" . }}
+    {{- $inherit = empty .existing.volumes }}
+    {{- range .existing.volumes }}
+      {{- $inherit = or $inherit (dig "annotations" "quorate.dev/inherited" "" .metadata) }}
+    {{- end }}
+    {{- with .existing.cluster }}
+      {{- $record := dig "annotations" "helm.quorate.dev/release" "{}" .metadata | fromJson }}
+      {{- $isOld := dig "labels" "helm.sh/chart" "" .metadata | regexMatch "-0[.]3[.][0-9]+" }}
+      {{- $inherit = dig "inheritMetadata" (not $isOld) $record }}
+    {{- end }}
+  {{- end }}
+  {{- if not $inherit }}yes{{ end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,55 @@
+{{- /* Non-empty if commonAnnotations say what may be pruned. The chart and the operator then leave that to the user. */}}
+{{- define "quorate-cluster.hasOwnPrunePolicy" -}}
+{{- $own := default dict (include "quorate-cluster.commonMetadata" . | fromJson).annotations }}
+{{- if or (pick $own "helm.sh/resource-policy" "kustomize.toolkit.fluxcd.io/prune")
+      (get $own "argocd.argoproj.io/sync-options" | contains "Prune=") }}yes{{ end }}
+{{- end }}
+
+{{- /*
+The annotations with which Helm, Argo CD and Flux keep an object of a protected release, as JSON. The argument is that of
+quorate-cluster.metadata.
+*/}}
+{{- define "quorate-cluster.keepAnnotations" -}}
+{{- $chart := index . 0 }}
+{{- $kind := index . 1 }}
+{{- $keep := dict }}
+{{- if and (hasPrefix "Etcd" $kind) ($chart.Values.spec).deletionProtection }}
+  {{- $argo := "argocd.argoproj.io/sync-options" }}
+  {{- $own := include "quorate-cluster.commonMetadata" $chart | fromJson | dig "annotations" $argo "" }}
+  {{- $options := list $own (contains "Delete=" $own | ternary "" "Delete=false") }}
+  {{- if not (include "quorate-cluster.hasOwnPrunePolicy" $chart) }}
+    {{- $options = append $options "Prune=false" }}
+    {{- $_ := set $keep "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
+    {{- /* helm uninstall must still delete a cluster whose protection was turned off with kubectl. */}}
+    {{- if ne $kind "EtcdCluster" }}{{ $_ := set $keep "helm.sh/resource-policy" "keep" }}{{ end }}
+  {{- end }}
+  {{- $_ := set $keep $argo (compact $options | join ",") }}
+{{- end }}
+{{- toJson $keep }}
+{{- end }}
+
+{{- /*
+The EtcdCluster's annotation helm.quorate.dev/release. The operator deletes a kept object that leaves its list; see
+operator/controllers/kept_object.h. An unprotected release has the list too, because one upgrade can both end the
+protection and remove a user.
+*/}}
+{{- define "quorate-cluster.releaseRecord" -}}
+{{- $record := dict }}
+{{- if not (include "quorate-cluster.hasOwnPrunePolicy" .) }}
+  {{- $values := include "quorate-cluster.values" . | fromJson }}
+  {{- $cluster := include "quorate-cluster.name" . }}
+  {{- $objects := list }}
+  {{- range $user, $settings := $values.users }}
+    {{- $objects = append $objects (printf "EtcdUser/%s-%s" $cluster $user) }}
+    {{- if or $settings.readWrite $settings.readOnly }}
+      {{- $objects = append $objects (printf "EtcdRole/%s-%s" $cluster $user) }}
+    {{- end }}
+  {{- end }}
+  {{- if and (include "quorate-cluster.store" .) $values.backup.schedule }}
+    {{- $objects = append $objects (printf "EtcdBackupSchedule/%s" $cluster) }}
+  {{- end }}
+  {{- $_ := set $record "objects" $objects }}
+{{- end }}
+{{- if include "quorate-cluster.withholdsMetadata" . }}{{ $_ := set $record "inheritMetadata" false }}{{ end }}
+{{- toJson $record }}
+{{- end }}
