@@ -12,6 +12,9 @@ image:
 # Secrets for pulling the operator's image, as a list of {name: SECRET}. The pods of a cluster use the Secrets of these
 # names in their own namespace, if they exist.
 imagePullSecrets: []
+# Apply a parent chart's global.imagePullSecrets, and its global.imageRegistry unless image.repository differs from the
+# default.
+useGlobal: true
 
 server:
   # The default image repository for members. If it is empty, image.repository is used. A change applies to new pods:

@@ -45,6 +45,9 @@ if grep -E 'image: |repository=' "$WORK/fixed" | grep -v '[.]invalid/'; then fai
 render --set global.imageRegistry=mirror.example.com --set 'global.imagePullSecrets={regcred}' \
   --set commonLabels.team=a --set commonAnnotations.owner=b --set=metrics.{rules,monitors,dashboard}.enabled=true >"$WORK/common"
 [ "$(grep -c 'mirror.example.com/quorate\|- name: regcred' "$WORK/common")" = 3 ] || fail "the global values do not apply"
+for ignored in global.imageRegistry.host=a 'useGlobal=false,global.imageRegistry=a,global.imagePullSecrets={b}'; do
+  render --set "$ignored" | diff - "$WORK/fixed" >&2 || fail "$ignored changes the operator"
+done
 for line in 'team: a' 'owner: b'; do
   [ "$(grep -c " $line$" "$WORK/common")" = "$(grep -c '^ *metadata:$' "$WORK/common")" ] || fail "an object lacks $line"
 done

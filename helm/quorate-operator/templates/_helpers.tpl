@@ -61,10 +61,15 @@ annotations:
 {{- /* The default of image.repository. deploy/release.sh replaces it. */}}
 {{- define "quorate.defaultRepository" }}quorate.invalid/quorate{{ end }}
 
+{{- /* A parent chart's global values, as JSON; none with useGlobal: false. */}}
+{{- define "quorate.global" -}}
+{{- eq (toString .Values.useGlobal) "false" | ternary dict (default dict .Values.global) | toJson }}
+{{- end }}
+
 {{- /* A parent chart's registry replaces that of the default, but not one that the user has named. */}}
 {{- define "quorate.repository" -}}
-{{- $registry := (.Values.global).imageRegistry }}
-{{- if and $registry (eq .Values.image.repository (include "quorate.defaultRepository" .)) }}
+{{- $registry := (include "quorate.global" . | fromJson).imageRegistry }}
+{{- if and $registry (kindIs "string" $registry) (eq .Values.image.repository (include "quorate.defaultRepository" .)) }}
 {{- trimSuffix "/" $registry }}/{{ splitList "/" .Values.image.repository | rest | join "/" }}
 {{- else }}
 {{- .Values.image.repository }}
@@ -74,9 +79,10 @@ annotations:
 {{- /* The chart's and a parent chart's pull Secrets, as JSON. */}}
 {{- define "quorate.pullSecrets" -}}
 {{- $secrets := default list .Values.imagePullSecrets }}
-{{- if kindIs "slice" (.Values.global).imagePullSecrets }}
-  {{- range .Values.global.imagePullSecrets }}
-    {{- $secrets = append $secrets (kindIs "map" . | ternary . (dict "name" .)) }}
+{{- $global := (include "quorate.global" . | fromJson).imagePullSecrets }}
+{{- if kindIs "slice" $global }}
+  {{- range $global }}
+    {{- with pick (kindIs "map" . | ternary . (dict "name" .)) "name" }}{{ $secrets = append $secrets . }}{{ end }}
   {{- end }}
 {{- end }}
 {{- uniq $secrets | toJson }}
