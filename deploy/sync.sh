@@ -5,6 +5,7 @@
 #
 #   crds/*.yaml                -> helm/quorate-operator/files/crds/    (Helm cannot package files outside the chart)
 #   crds/*.yaml                -> docs/reference/crds/                 (the field reference)
+#   crds/*.yaml                -> deploy/examples/kustomize/           (references.yaml)
 #   crds/*.yaml, helm/schema   -> helm/quorate-cluster/                (values.schema.json, files/conversions.json)
 #   helm/quorate-operator      -> deploy/manifests/operator.yaml       (for kubectl apply -k)
 #
@@ -57,6 +58,7 @@ main() {
   render_crds "$fresh/crds"
   run_python -m crdgen reference "$fresh/reference"
   run_python "$ROOT/helm/schema/generate.py" "$fresh/quorate-cluster"
+  run_python "$ROOT/deploy/kustomize_references.py" >"$fresh/references.yaml"
   render_operator >"$fresh/operator.yaml"
   if [ "${1:-}" = --check ]; then
     diff -ru "$CHART/files/crds" "$fresh/crds" || stale=yes
@@ -64,6 +66,7 @@ main() {
     diff -u "$ROOT/deploy/manifests/operator.yaml" "$fresh/operator.yaml" || stale=yes
     diff -u {"$ROOT/helm","$fresh"}/quorate-cluster/values.schema.json || stale=yes
     diff -ru {"$ROOT/helm","$fresh"}/quorate-cluster/files || stale=yes
+    diff -u {"$ROOT/deploy/examples/kustomize","$fresh"}/references.yaml || stale=yes
     [ -z "$stale" ] || die "the files above are out of date; run deploy/sync.sh and commit the result"
     return 0
   fi
@@ -71,6 +74,7 @@ main() {
   rm -rf "$CHART/files/crds" "$ROOT/docs/reference/crds"
   mv "$fresh/reference" "$ROOT/docs/reference/crds"
   cp -r "$fresh/quorate-cluster" "$ROOT/helm/"
+  mv "$fresh/references.yaml" "$ROOT/deploy/examples/kustomize/"
   mv "$fresh/crds" "$CHART/files/crds"
   mv "$fresh/operator.yaml" "$ROOT/deploy/manifests/operator.yaml"
 }

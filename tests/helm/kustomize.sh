@@ -49,7 +49,19 @@ metadata: {name: old-cluster}
 spec:
   image: {pullSecrets: [{name: old-registry}]}
   scheduling: {priorityClassName: old-class}
-  bootstrap: {restore: {backupRef: {name: old-backup}}}
+  bootstrap: {restore: {backupRef: {name: old-backup}}, migrateFrom: {secretRef: {name: old-keys}}}
+  archive: {storeRef: {name: old-store}, copyStoreRef: {name: old-volume}}
+  deletion: {backupStoreRef: {name: old-store}}
+  tls: {secrets: {peer: {name: old-ca}}, issuerRef: {name: old-issuer}}
+---
+{apiVersion: cert-manager.io/v1, kind: Issuer, metadata: {name: old-issuer}}
+---
+{apiVersion: quorate.dev/v1alpha1, kind: EtcdFleet, metadata: {name: old-fleet}, spec: {defaults: {update: {backupStoreRef: {name: old-store}}}}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdRestore
+metadata: {name: old-restore}
+spec: {clusterRef: {name: old-cluster}, source: {backupRef: {name: old-backup}}, safetyBackup: {storeRef: {name: old-store}}}
 ---
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
