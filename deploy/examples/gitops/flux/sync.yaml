@@ -26,4 +26,6 @@ spec:
   interval: 10m
   wait: true
   timeout: 15m
+  # Deleting this Kustomization leaves the cluster and its users running. Removing a user from Git still revokes it.
+  deletionPolicy: Orphan
   prune: true
