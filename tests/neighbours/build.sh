@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # build.sh: builds one of this directory's Go programs, and prints its path.
 #
-# Usage: tests/neighbours/build.sh gitops | olm-validate | cert-manager
+# Usage: tests/neighbours/build.sh gitops | argo | olm-validate | cert-manager
 set -euo pipefail
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 OUT=${QUORATE_CACHE:-$HOME/.cache/quorate}/neighbours
@@ -15,5 +15,5 @@ need_go
 mkdir -p "$OUT"
 # The programs share most of their packages, so two builds at once would compile them twice.
 CGO_ENABLED=0 GOTOOLCHAIN=local GOGC=400 GOMAXPROCS=2 flock "$OUT" \
-  go -C "$HERE" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$OUT/" "./$1" >&2
+  go -C "$HERE/$1" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$OUT/" . >&2
 echo "$OUT/$1"

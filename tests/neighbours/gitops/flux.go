@@ -52,12 +52,17 @@ func sync(cluster *rest.Config, inventory string, timeout time.Duration) error {
 	if err := os.WriteFile(inventory, manifests, 0o600); err != nil {
 		return err
 	}
-	pruned, err := manager.DeleteAll(ctx, stale, ssa.DefaultDeleteOptions())
+	prune := ssa.DefaultDeleteOptions()
+	prune.Exclusions = map[string]string{"kustomize.toolkit.fluxcd.io/prune": "disabled"}
+	pruned, err := manager.DeleteAll(ctx, stale, prune)
 	if err != nil {
 		return err
 	}
 	fmt.Println(applied.String())
 	fmt.Println(pruned.String())
+	stale = slices.DeleteFunc(stale, func(old *unstructured.Unstructured) bool {
+		return utils.AnyInMetadata(old, prune.Exclusions)
+	})
 	options := ssa.WaitOptions{Interval: time.Second, Timeout: timeout, FailFast: true}
 	if err := manager.WaitForTermination(stale, options); err != nil || len(wanted) == 0 {
 		return err

@@ -1,0 +1,131 @@
+# Helm 3 and 4, Flux's library and Argo CD's engine delete a release of the cluster chart, which is a subchart. With
+# protection the application keeps working, without it the password comes back, and a removed user is always revoked.
+# QUORATE_TOOLS selects among helm3, helm, flux and argo.
+# shellcheck shell=bash source=../s3.sh
+. "$HERE/s3.sh"
+"$ROOT/deploy/local/parts.sh" helm3 >/dev/null
+SHOP=$LOGS/shop KINDS=etcdclusters,etcdusers,etcdroles,etcdbackupstores,etcdbackupschedules PASSWORD=""
+
+must() { "$@" >"$LOGS/last.txt" 2>&1 || fail "$TOOL: $*: $(cat "$LOGS/last.txt")"; }
+helm() { "$PARTS/$TOOL" --namespace "$NS" "$@" 2>&1; }
+render() { "$PARTS/helm" template shop "$SHOP" --namespace "$NS" "$@"; }
+live() { kn get "$KINDS" -o json | jq '.items[]'; }
+identities() { live | jq -c '.metadata | [.uid, .deletionTimestamp]'; }
+flux() { "$PROGRAM" sync "$LOGS/inventory" 10m; }
+argo() { live >"$LOGS/live.json" && "$PROGRAM" "$1" "$NS" "$LOGS/live.json" "${@:2}"; }
+deploy() {  # deploy VALUES
+  case $TOOL in
+    helm*) helm upgrade --install shop "$SHOP" --set "$1" ;;
+    flux) render --set "$1" --no-hooks | flux ;;
+    argo) render --set "$1" >"$LOGS/wanted.yaml" && argo sync "$LOGS/wanted.yaml" ;;
+  esac
+}
+delete_release() {
+  case $TOOL in
+    helm*) helm uninstall shop ;;
+    flux) flux </dev/null ;;
+    argo) argo delete ;;
+  esac
+}
+as() {  # as USER:PASSWORD ARGUMENT...
+  "$PARTS/etcdctl" --endpoints="$(service_url c)" --cacert="$LOGS/client/ca.crt" --dial-timeout=20s --command-timeout=20s \
+    --user="$1" "${@:2}"
+}
+app_reads() { [ "$(as "app:$PASSWORD" get /app/key --print-value-only)" = value ]; }
+guest_is_revoked() { not_found object etcdusers/c-guest && [[ $(as "guest:$GUEST" get /app/key 2>&1) == *"authentication failed"* ]]; }
+reports_pruning() { [[ $(kn get events --field-selector reason=Pruned) == *"deleted EtcdUser/c-guest"* ]]; }
+is_gone() { local left; left=$(identities) && [ -z "$left" ]; }
+wait_for_users() { wait_ready c 1; kn wait --for=condition=Ready etcdusers --all --timeout=5m >/dev/null; }
+tidy_up() { kn patch etcdcluster c --type=merge -p '{"spec": {"deletionProtection": false}}' &>/dev/null || true; }
+
+start_minio
+mkdir -p "$SHOP"/{charts,templates}
+cp -r "$ROOT/helm/quorate-cluster" "$SHOP/charts/"
+cat >"$SHOP/Chart.yaml" <<YAML
+apiVersion: v2
+name: shop
+version: 1.0.0
+dependencies: [{name: quorate-cluster, version: ">=0.0.0-0", alias: etcd, condition: etcd.enabled}]
+YAML
+cat >"$SHOP/templates/cleanup.yaml" <<YAML
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: a-cleanup, annotations: {helm.sh/hook: pre-delete, helm.sh/hook-weight: "-100"}}
+YAML
+cat >"$SHOP/values.yaml" <<YAML
+etcd:
+  fullnameOverride: c
+  replicas: 1
+  storage: {size: 1Gi}
+  auth: {enabled: true, clientCertificate: Optional}
+  users: {app: {readWrite: [/app/]}}
+  backup:
+    store: {s3: {bucket: $BUCKET, endpoint: "http://$S3_HOST:9000", credentialsSecretRef: s3-credentials}}
+    verification: None
+  spec: {deletionProtection: true}
+YAML
+
+for TOOL in ${QUORATE_TOOLS:-helm3 helm flux argo}; do
+  [[ $TOOL == helm* ]] || PROGRAM=$("$ROOT/tests/neighbours/build.sh" "${TOOL/flux/gitops}")
+  tell "--- $TOOL removes one user of a protected release"
+  must deploy 'etcd.users.guest.readOnly={/app/}'
+  wait_for_users
+  if [ -z "$PASSWORD" ]; then
+    cp -r "$(certificates c-app)" "$LOGS/client"
+    PASSWORD=$(secret_value c-app-connection password)
+    wait_for "the application writes" 30 as "app:$PASSWORD" put /app/key value
+  fi
+  wait_for "the application reads with its first password" 30 app_reads
+  GUEST=$(secret_value c-guest-connection password)
+  wait_for "the guest reads" 30 as "guest:$GUEST" get /app/key
+  must deploy etcd.enabled=true
+  wait_for "the guest is revoked" 30 guest_is_revoked
+  wait_for "its role is gone" 30 not_found object etcdroles/c-guest
+  wait_for "an event says why" 30 reports_pruning
+
+  tell "--- $TOOL deletes the protected release, and switches the subchart off"
+  before=$(identities)
+  if [[ $TOOL == helm* ]]; then
+    refuses "the uninstall" 'nothing was deleted' delete_release
+    not_found object configmaps/a-cleanup || fail "the parent's hook has run"
+  else
+    must delete_release
+  fi
+  must deploy etcd.enabled=true
+  # Helm 4 reports that it may not delete the EtcdCluster.
+  deploy etcd.enabled=false >"$LOGS/off-$TOOL.txt" || expect_match "the failure" 'is protected' "$(cat "$LOGS/off-$TOOL.txt")"
+  expect_equal "the objects" "$before" "$(identities)"
+  app_reads || fail "the application is locked out"
+  must deploy etcd.enabled=true
+
+  tell "--- $TOOL deletes the release without protection"
+  must deploy etcd.spec.deletionProtection=false
+  wait_for "the guard is gone" 30 not_found ask apis/policy/v1/NAMESPACE/poddisruptionbudgets/c.deletion-protection
+  must delete_release
+  wait_for "the release is gone" 120 is_gone
+  kn delete configmap a-cleanup --ignore-not-found >/dev/null
+done
+
+tell "--- kubectl ignores the annotations"
+TOOL=helm
+must deploy etcd.enabled=true
+wait_for_users
+helm get manifest shop >"$LOGS/manifest.yaml"
+refuses "the deletion of the cluster" 'is protected' kn delete -f "$LOGS/manifest.yaml"
+wait_for "the user's Secret is gone" 60 not_found object secrets/c-app-connection
+wait_for "its role is gone" 30 not_found object etcdroles/c-app
+must deploy etcd.spec.deletionProtection=false
+wait_for "the application reads with its first password" 60 app_reads
+
+tell "--- a rollback to the older form of bootstrap.restore"
+kn create -f - >/dev/null <<<'{"apiVersion": "quorate.dev/v1alpha1", "kind": "EtcdBackup", "metadata": {"name": "now"},
+  "spec": {"clusterRef": {"name": "c"}, "storeRef": {"name": "c"}}}'
+kn wait --for=condition=Complete etcdbackup/now --timeout=5m >/dev/null
+must helm install copy "$ROOT/helm/quorate-cluster" \
+  --set "replicas=1,storage.size=1Gi,auth.enabled=true,backup.existingStore=c,backup.restoreFrom=$NS/c/latest"
+wait_ready copy 1 120
+must helm upgrade copy "$ROOT/helm/quorate-cluster" --reuse-values --set backup.restoreNewest=true,backup.restoreFrom=
+wait_ready copy 1
+must helm rollback copy 1
+wait_ready copy 1
+expect_equal "the source" "$NS/c/latest" "$(look etcdclusters/copy .spec.bootstrap.restore.path)"

@@ -1,0 +1,114 @@
+// argo syncs or deletes an Application with Argo CD's engine. It is a module of its own, because the engine needs
+// k8s.io/kubernetes, which takes minutes to compile.
+//
+//	argo sync NAMESPACE LIVE.yaml WANTED.yaml   applies and prunes
+//	argo delete NAMESPACE LIVE.yaml             deletes the Application's objects
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/argoproj/argo-cd/gitops-engine/pkg/sync"
+	"github.com/argoproj/argo-cd/gitops-engine/pkg/sync/common"
+	"github.com/argoproj/argo-cd/gitops-engine/pkg/sync/resource"
+	"github.com/argoproj/argo-cd/gitops-engine/pkg/utils/kube"
+	"github.com/argoproj/argo-cd/gitops-engine/pkg/utils/tracing"
+	"github.com/go-logr/logr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+type application struct {
+	cluster   *rest.Config
+	kubectl   kube.Kubectl
+	namespace string
+	live      []*unstructured.Unstructured
+}
+
+func (application) IsNamespaced(schema.GroupKind) (bool, error) { return true, nil }
+
+func (app application) sync(wanted []*unstructured.Unstructured) error {
+	live := map[kube.ResourceKey]*unstructured.Unstructured{}
+	for _, object := range app.live {
+		live[kube.GetResourceKey(object)] = object
+	}
+	operation, cleanUp, err := sync.NewSyncContext("HEAD", sync.Reconcile(wanted, live, app.namespace, app),
+		app.cluster, app.cluster, app.kubectl, app.namespace, sync.WithPrune(true), sync.WithLogr(logr.Discard()))
+	if err != nil {
+		return err
+	}
+	defer cleanUp()
+	for deadline := time.Now().Add(5 * time.Minute); time.Now().Before(deadline); time.Sleep(time.Second) {
+		operation.Sync()
+		phase, message, results := operation.GetState()
+		if !phase.Completed() {
+			continue
+		}
+		for _, result := range results {
+			fmt.Println(result.ResourceKey.String(), result.Status, result.Message)
+		}
+		if !phase.Successful() {
+			return errors.New(message)
+		}
+		return nil
+	}
+	return errors.New("the sync has not finished")
+}
+
+// Argo CD's controller, which is not a library, deletes all objects without Delete=false at once, in the foreground.
+func (app application) delete() error {
+	doomed := slices.DeleteFunc(app.live, func(object *unstructured.Unstructured) bool {
+		return resource.HasAnnotationOption(object, common.AnnotationSyncOptions, "Delete=false")
+	})
+	policy := metav1.DeletePropagationForeground
+	return kube.RunAllAsync(len(doomed), func(i int) error {
+		return app.kubectl.DeleteResource(context.Background(), app.cluster, doomed[i].GroupVersionKind(),
+			doomed[i].GetName(), app.namespace, metav1.DeleteOptions{PropagationPolicy: &policy})
+	})
+}
+
+func readObjects(file string) ([]*unstructured.Unstructured, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return kube.SplitYAML(text)
+}
+
+func run(args []string) error {
+	if len(args) == 0 || len(args) != map[string]int{"sync": 4, "delete": 3}[args[0]] {
+		return errors.New("usage: argo sync NAMESPACE LIVE WANTED | delete NAMESPACE LIVE")
+	}
+	if os.Getenv("KUBECONFIG") == "" {
+		return errors.New("set KUBECONFIG to the test cluster's file")
+	}
+	cluster, configErr := clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))
+	live, liveErr := readObjects(args[2])
+	if err := errors.Join(configErr, liveErr); err != nil {
+		return err
+	}
+	app := application{cluster, &kube.KubectlCmd{Log: logr.Discard(), Tracer: tracing.NopTracer{}}, args[1], live}
+	if args[0] == "delete" {
+		return app.delete()
+	}
+	wanted, err := readObjects(args[3])
+	if err != nil {
+		return err
+	}
+	return app.sync(wanted)
+}
+
+func main() {
+	if err := run(os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
