@@ -67,6 +67,7 @@ nav:
       - Helm chart for a cluster: operate/cluster-chart.md
       - Replacing Bitnami's chart: operate/bitnami.md
       - Upgrading the operator: operate/upgrading.md
+      - operate/release-notes.md
       - Cluster status: operate/status.md
       - kubectl plugin: operate/kubectl-plugin.md
       - Monitoring and alerts: operate/monitoring.md
@@ -117,6 +118,7 @@ nav:
       - Restore individual keys: backup/restore-keys.md
       - Timelines: backup/timelines.md
       - backup/credentials.md
+      - backup/rehearsal.md
       - Velero: backup/velero.md
       - Backups with quoratectl: backup/quoratectl.md
   - Troubleshoot:
