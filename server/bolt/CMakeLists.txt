@@ -1,3 +1,3 @@
 quorate_library(bolt
-  SOURCES reader.cc stream_reader.cc writer.cc
+  SOURCES page_stream.cc reader.cc stream_reader.cc writer.cc
   USES base io)

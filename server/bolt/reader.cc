@@ -103,6 +103,28 @@ Result<LastPath> Reader::ReadLastPath(const Bucket& bucket) {
   return path;
 }
 
+Result<bool> Reader::HasLeaves(const Bucket& bucket, std::span<const std::uint64_t> leaves) {
+  if (leaves.size() == 1 && leaves.front() == bucket.root_page) return true;
+  Cursor cursor(*this, bucket);
+  TRY(cursor.Start());
+  while (!cursor.levels_.empty()) {
+    Cursor::Level& level = cursor.levels_.back();
+    if (level.leaf) return false;
+    if (level.next == level.count) {
+      cursor.levels_.pop_back();
+      continue;
+    }
+    const std::uint64_t child = TRY(cursor.SkipChild(level)).page;
+    if (!leaves.empty() && child == leaves.front() && child < pages_) {
+      leaves = leaves.subspan(1);
+    } else {
+      --level.next;
+      TRY(cursor.Descend(level));
+    }
+  }
+  return leaves.empty();
+}
+
 // The second meta page follows directly on the first, and only the first tells the size of a page.
 // If the first is damaged, try every page size that bbolt can have used.
 Status Reader::ReadMetas() {
@@ -170,6 +192,21 @@ Result<std::string> Reader::ReadPage(std::uint64_t id) {
 Error Reader::Damaged(std::string_view what, std::uint64_t page) const {
   return Error{Code::kDataLoss,
                path_ + ": page " + std::to_string(page) + ": " + std::string(what)};
+}
+
+Status Cursor::SkipToLeafOf(std::string_view key) {
+  TRY(Start());
+  while (!levels_.back().leaf && levels_.back().count > 0) {
+    Level& branch = levels_.back();
+    std::size_t chosen = 0;
+    while (branch.next < branch.count) {
+      if (TRY(SkipChild(branch)).first_key > key) break;
+      chosen = branch.next - 1;
+    }
+    branch.next = chosen;
+    TRY(Descend(branch));
+  }
+  return {};
 }
 
 Result<bool> Cursor::Next() {

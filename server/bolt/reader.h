@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,8 @@ class Reader {
   // nullptr when there is no bucket of that name.
   const Bucket* Find(std::string_view name) const;
   Result<LastPath> ReadLastPath(const Bucket& bucket);
+  // Whether the bucket's leaves are exactly these pages, in this order. They are not read.
+  Result<bool> HasLeaves(const Bucket& bucket, std::span<const std::uint64_t> leaves);
 
   // Whether the file is as Writer left it. Files of bbolt may consist mostly of free pages.
   bool is_from_writer() const { return is_from_writer_; }
@@ -72,6 +75,9 @@ class Cursor {
  public:
   Cursor(Reader& reader, const Bucket& bucket) : reader_(reader), bucket_(&bucket) {}
 
+  // Begins at the leaf that would hold this key, so some smaller keys may still come.
+  // REQUIRES: this is the cursor's first call.
+  Status SkipToLeafOf(std::string_view key);
   // Returns false at the end. key() and value() are valid until the next call.
   Result<bool> Next();
   std::string_view key() const { return key_; }

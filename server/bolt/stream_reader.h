@@ -9,13 +9,11 @@
 // Thread: one at a time.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <string>
 #include <string_view>
-#include <utility>
 
 #include "foundation/base/result.h"
+#include "server/bolt/page_stream.h"
 
 namespace quorate::server::bolt {
 
@@ -23,21 +21,20 @@ class StreamReader {
  public:
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
 
-  explicit StreamReader(Visit visit) : visit_(std::move(visit)) {}
+  explicit StreamReader(Visit visit);
+  StreamReader(const StreamReader&) = delete;
+  StreamReader& operator=(const StreamReader&) = delete;
 
   // Takes the next bytes. A rest that is shorter than a page, such as a checksum, is ignored.
-  Status Write(std::string_view bytes);
+  Status Write(std::string_view bytes) { return pages_.Write(bytes); }
   // False: no row has been visited, or will be once the first page is complete.
-  bool is_from_writer() const { return origin_ == Origin::kWriter; }
+  bool is_from_writer() const { return pages_.is_from_writer(); }
 
  private:
-  enum class Origin : std::uint8_t { kUnknown, kWriter, kOther };
-
   Status ReadLeaf(std::string_view page, bool is_inline);
 
   Visit visit_;
-  Origin origin_ = Origin::kUnknown;
-  std::string unread_;  // begins at a page boundary
+  PageStream pages_;
 };
 
 }  // namespace quorate::server::bolt

@@ -65,6 +65,34 @@ Buckets Many(int keys, std::size_t value_size) {
   return buckets;
 }
 
+TEST_F(BoltTest, ACursorCanBeginAtTheLeafOfAnyKey) {
+  const Buckets buckets = Many(300, 3900);  // one row in each leaf
+  Write(buckets);
+  const auto reader = *Reader::Open(disk_, "db");
+  const auto first_from = [&](const std::string& key) {
+    Cursor cursor(*reader, *reader->Find("key"));
+    EXPECT_TRUE(cursor.SkipToLeafOf(key).ok() && cursor.Next().value());
+    return std::string(cursor.key());
+  };
+  EXPECT_EQ(first_from(""), buckets.at("key").begin()->first);
+  for (const auto& [key, value] : buckets.at("key")) {
+    EXPECT_EQ(first_from(key), key);
+    EXPECT_EQ(first_from(key + "x"), key);
+  }
+}
+
+TEST_F(BoltTest, OnlyAllLeavesInTheirOrderMakeABucket) {
+  Write(Many(3, 3900));
+  const auto reader = *Reader::Open(disk_, "db");
+  const auto has = [&](const std::vector<std::uint64_t>& leaves) {
+    return reader->HasLeaves(*reader->Find("key"), leaves).value();
+  };
+  EXPECT_TRUE(has({2, 3, 4}));
+  EXPECT_FALSE(has({2, 3}));
+  EXPECT_FALSE(has({2, 4, 3}));
+  EXPECT_FALSE(has({2, 3, 4, 6}));
+}
+
 TEST_F(BoltTest, ASmallBucketLiesInsideTheRootPage) {
   const Layout layout = Write({{"key", {{"a", "1"}}}});
   EXPECT_EQ(layout, (Layout{2, 3}));
