@@ -8,7 +8,7 @@
 // Values stay in the table files. BlobDB 7.8 collects garbage by the age of a file, not by its
 // share of deleted rows, and earlier releases would miscount blob files after a rollback.
 //
-// Only rocks_engine.cc includes this, because it exposes RocksDB's types.
+// Only this library includes this, because it exposes RocksDB's types.
 //
 // Source: RocksDB 7.8.3, VersionStorageInfo::ComputeCompensatedSizes and
 //   SortFileByOverlappingRatio.
