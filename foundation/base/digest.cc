@@ -38,7 +38,8 @@ std::string Sha256::Finish() {
   unsigned char out[EVP_MAX_MD_SIZE];
   unsigned int size = 0;
   CHECK(EVP_DigestFinal_ex(state_->context, out, &size) == 1);
-  CHECK(EVP_DigestInit_ex(state_->context, EVP_sha256(), nullptr) == 1);
+  // Null keeps the algorithm. Looking it up again would cost more than hashing a short key.
+  CHECK(EVP_DigestInit_ex(state_->context, nullptr, nullptr) == 1);
   return {reinterpret_cast<const char*>(out), size};
 }
 
