@@ -2,6 +2,7 @@
 
 #include <zstd.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -13,7 +14,25 @@ namespace {
 // Larger windows are refused, so that a damaged header cannot use up the memory.
 constexpr int kWindowLogMax = 23;  // 8 MiB; our own files need 2, those of zstd -19 need 8
 
+// The input that a worker takes at a time. zstd's default is four windows, or up to 32 MiB.
+constexpr int kJobBytes = 4 << 20;
+// More would wait for the member, which hashes the snapshot on one thread.
+constexpr std::uint64_t kWorkersMax = 4;
+
+// A worker's tables, and its share of the buffers for input and output.
+std::uint64_t WorkerBytes(int level) {
+  constexpr std::uint64_t kMebibyte = 1U << 20U;
+  if (level <= 6) return 24 * kMebibyte;
+  return (level <= 12 ? 72 : 128) * kMebibyte;
+}
+
 }  // namespace
+
+int CompressionWorkersFor(int level, std::size_t cpus, std::uint64_t memory_bytes) {
+  const auto workers =
+      std::min<std::uint64_t>({cpus, memory_bytes / WorkerBytes(level), kWorkersMax});
+  return workers < 2 ? 0 : static_cast<int>(workers);
+}
 
 struct Compressor::State {
   Sink sink;
@@ -33,13 +52,18 @@ struct Compressor::State {
   }
 };
 
-Compressor::Compressor(Sink sink, int level) : state_(std::make_unique<State>()) {
+Compressor::Compressor(Sink sink, int level, int workers) : state_(std::make_unique<State>()) {
   state_->sink = std::move(sink);
   state_->context = ZSTD_createCCtx();
   CHECK(state_->context != nullptr);
   CHECK(level >= 1 && level <= kCompressionLevelMax);
   ZSTD_CCtx_setParameter(state_->context, ZSTD_c_compressionLevel, level);
   ZSTD_CCtx_setParameter(state_->context, ZSTD_c_checksumFlag, 1);
+  if (workers > 0) {
+    // A library that was built without threads refuses both, and compresses on the calling thread.
+    ZSTD_CCtx_setParameter(state_->context, ZSTD_c_nbWorkers, workers);
+    ZSTD_CCtx_setParameter(state_->context, ZSTD_c_jobSize, kJobBytes);
+  }
   state_->out.resize(ZSTD_CStreamOutSize());
 }
 

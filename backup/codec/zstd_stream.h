@@ -6,6 +6,8 @@
 // Thread: one at a time.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string_view>
@@ -19,10 +21,15 @@ using Sink = std::function<Status(std::string_view bytes)>;
 inline constexpr int kCompressionLevel = 3;
 inline constexpr int kCompressionLevelMax = 19;
 
+// How many of zstd's worker threads fit into these CPUs and this memory; 0: fewer than two.
+int CompressionWorkersFor(int level, std::size_t cpus, std::uint64_t memory_bytes);
+
 class Compressor {
  public:
   // level: 1 (fastest) to kCompressionLevelMax (smallest; takes 100 MB of memory).
-  explicit Compressor(Sink sink, int level = kCompressionLevel);
+  // workers 0: compresses on the calling thread. The sink is always called on that thread, and the
+  // output is always one frame.
+  explicit Compressor(Sink sink, int level = kCompressionLevel, int workers = 0);
   ~Compressor();
 
   Status Write(std::string_view bytes);

@@ -144,6 +144,7 @@ bool TouchesTheWorld(const File& file) {
   if (path == "operator/runtime/control_loops.cc" || path == "ctl/etcd_commands/watch_command.cc" ||
       path.starts_with("server/storage/reclaimer.") ||
       path.starts_with("backup/codec/read_ahead.") ||
+      path.starts_with("backup/codec/pipeline_stage.") ||
       path.starts_with("backup/archive/store_pool.") ||
       path.starts_with("backup/archive/archive_copier.")) {
     return true;

@@ -31,6 +31,27 @@ Result<std::string> Decompressed(std::string_view bytes, std::size_t step) {
   return out;
 }
 
+// The Decompressor of every release refuses a second frame, and a window above 8 MiB.
+TEST(ZstdStreamTest, WorkersWriteOneOrdinaryFrame) {
+  std::string text, out;
+  for (int i = 0; text.size() < 10'000'000; ++i) text += std::to_string(i) + std::string(500, 'x');
+  const auto keep = [&](std::string_view bytes) {
+    out += bytes;
+    return Status();
+  };
+  codec::Compressor compressor(keep, codec::kCompressionLevel, 2);
+  ASSERT_TRUE(compressor.Write(text).ok() && compressor.Finish().ok());
+  EXPECT_TRUE(Decompressed(out, 4096).value() == text);
+}
+
+TEST(ZstdStreamTest, WorkersStayWithinTheCpusAndTheMemory) {
+  EXPECT_EQ(codec::CompressionWorkersFor(3, 1, 1U << 30U), 0);
+  EXPECT_EQ(codec::CompressionWorkersFor(3, 2, 1U << 30U), 2);
+  EXPECT_EQ(codec::CompressionWorkersFor(3, 64, 128U << 20U), 4);
+  EXPECT_EQ(codec::CompressionWorkersFor(3, 64, 32U << 20U), 0);
+  EXPECT_EQ(codec::CompressionWorkersFor(19, 64, 128U << 20U), 0);
+}
+
 TEST(ZstdStreamTest, RoundTripsWithAnyWriteSize) {
   const std::string zeros(3'000'000, '\0');
   std::string expected;
