@@ -35,7 +35,8 @@ struct Completeness {
   // False without an expected count, after a compaction beyond its revision, and with more keys
   // than LiveKeys holds.
   bool key_count_compared = false;
-  std::int64_t last_revision = 0;  // of the last row; 0: the rows were not read
+  std::int64_t last_revision = 0;                  // of the last row; 0: the rows were not read
+  std::optional<std::int64_t> compact_revision{};  // -1: never compacted; nullopt: not read
 };
 
 Result<Completeness> CheckCompleteness(io::Disk& disk, std::string_view path,

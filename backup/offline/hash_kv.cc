@@ -4,6 +4,7 @@
 #include <limits>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "backup/offline/history_rows.h"
 #include "backup/offline/newest_changes.h"
@@ -18,8 +19,10 @@ namespace quorate::backup::offline {
 namespace {
 
 struct Newest {
-  std::string row;  // name of the newest record's row
+  server::mvcc::RevisionId id;  // of the newest record
   bool tombstone = false;
+  std::uint32_t crc = 0;  // of the row's name and record
+  std::size_t bytes = 0;
 };
 
 // Survey: the result of the first reading.
@@ -41,19 +44,21 @@ Result<server::mvcc::DecodedRow> Decode(std::string_view name) {
   return *row;
 }
 
-Result<Survey> TakeSurvey(server::bolt::Reader& reader, const server::bolt::Bucket& bucket,
-                          std::int64_t at, std::int64_t after) {
+Result<Survey> TakeSurvey(server::bolt::Reader& reader, std::int64_t at, std::int64_t after) {
   Survey survey;
   survey.after = after;
-  server::bolt::Cursor cursor(reader, bucket);
-  while (TRY(cursor.Next())) {
-    const auto row = TRY(Decode(cursor.key()));
-    const std::int64_t main = row.id.main.value;
-    survey.last = main;
-    if (main <= after || (at != 0 && main > at)) continue;
-    survey.keys[std::string(KeyOfRecord(cursor.value()))] = {std::string(cursor.key()),
-                                                             row.tombstone};
-  }
+  const auto visit = [&](const LaterRow& row) -> Result<bool> {
+    survey.last = row.revision;
+    if (row.revision <= after || (at != 0 && row.revision > at)) return true;
+    const server::mvcc::RowName name({Revision{row.revision}, row.sub}, row.deleted);
+    Newest& newest = survey.keys[std::string(KeyOfRecord(row.record))];
+    newest.id = {Revision{row.revision}, row.sub};
+    newest.tombstone = row.deleted;
+    newest.crc = Crc32c(Crc32c(0, AsBytes(name.text())), AsBytes(row.record));
+    newest.bytes = name.text().size() + row.record.size();
+    return true;
+  };
+  TRY(ForEachChange(reader, visit, after));
   return survey;
 }
 
@@ -61,7 +66,8 @@ Result<Survey> TakeSurvey(server::bolt::Reader& reader, const server::bolt::Buck
 bool IsKept(const Survey& survey, std::string_view row, std::string_view record, bool tombstone) {
   if (tombstone) return false;
   const auto newest = survey.keys.find(std::string(KeyOfRecord(record)));
-  return newest == survey.keys.end() || newest->second.row == row;
+  return newest == survey.keys.end() ||
+         server::mvcc::RowName(newest->second.id, newest->second.tombstone).text() == row;
 }
 
 // Whether any key exists at the hashed revision.
@@ -119,7 +125,7 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
   const Compaction compaction = TRY(CompactionOf(*reader));
   result.compact_revision = std::max(compaction.revision, compacted_at);
   Survey survey =
-      TRY(TakeSurvey(*reader, *bucket, at.value, FirstToKnow(compaction, result.compact_revision)));
+      TRY(TakeSurvey(*reader, at.value, FirstToKnow(compaction, result.compact_revision)));
   const std::int64_t last = std::max(survey.last, result.compact_revision);
   result.revision = at.value == 0 ? last : at.value;
   if (result.revision > last) {
@@ -132,7 +138,7 @@ Result<FileHash> HashKvOfFile(io::Disk& disk, std::string_view path, Revision at
   // If no key exists, all rows count that the finished compaction leaves.
   const bool is_unfinished = survey.after < 0;
   if (!any_kept && is_unfinished) {
-    survey = TRY(TakeSurvey(*reader, *bucket, result.compact_revision, -1));
+    survey = TRY(TakeSurvey(*reader, result.compact_revision, -1));
   }
   result.hash = Crc32c(0, AsBytes("key"));
   server::bolt::Cursor cursor(*reader, *bucket);
@@ -156,15 +162,15 @@ Result<std::uint32_t> HashKvWithHistory(io::Disk& disk, std::string_view path,
   const auto reader = TRY(server::bolt::Reader::Open(disk, path));
   const std::int64_t latest = TRY(LastRowUpTo(*reader, later.last_of_snapshot()));
   const Compaction compaction = TRY(CompactionOf(*reader));
-  const Survey survey = TRY(TakeSurvey(*reader, *reader->Find("key"), latest,
-                                       FirstToKnow(compaction, compaction.revision)));
+  const Survey survey =
+      TRY(TakeSurvey(*reader, latest, FirstToKnow(compaction, compaction.revision)));
   NewestChanges newest;
   if (compaction.revision >= 0) newest = TRY(NewestChanges::Read(later, latest));
   // If no key is left at all, all rows count that the finished compaction leaves.
   bool any_kept = newest.LeavesAnyKey();
   Survey compacted;
   if (!any_kept && !compaction.finished) {
-    compacted = TRY(TakeSurvey(*reader, *reader->Find("key"), compaction.revision, -1));
+    compacted = TRY(TakeSurvey(*reader, compaction.revision, -1));
   }
   std::uint32_t of_all = Crc32c(0, AsBytes("key"));
   std::uint32_t of_kept = of_all;
@@ -199,16 +205,24 @@ Result<std::uint32_t> ContentHashOfFile(io::Disk& disk, std::string_view path) {
   // A finished compaction has left one record of each key.
   const Compaction compaction = TRY(CompactionOf(*reader));
   const std::int64_t after = compaction.finished ? compaction.revision : -1;
-  const Survey survey = TRY(TakeSurvey(*reader, *bucket, 0, after));
+  const Survey survey = TRY(TakeSurvey(*reader, 0, after));
   std::uint32_t hash = Crc32c(0, AsBytes("key"));
   server::bolt::Cursor cursor(*reader, *bucket);
   while (TRY(cursor.Next())) {
     const auto row = TRY(Decode(cursor.key()));
+    if (row.id.main.value > after) break;
     if (!IsKept(survey, cursor.key(), cursor.value(), row.tombstone)) continue;
     // An earlier restore has written a row without a key, to bump the revision.
     if (KeyOfRecord(cursor.value()).empty()) continue;
     hash = Crc32c(Crc32c(hash, AsBytes(cursor.key())), AsBytes(cursor.value()));
   }
+  // The survey has the CRCs of the later rows, so they are not read again.
+  std::vector<const Newest*> later;
+  for (const auto& [key, newest] : survey.keys) {
+    if (!newest.tombstone && !key.empty()) later.push_back(&newest);
+  }
+  std::ranges::sort(later, {}, &Newest::id);
+  for (const Newest* newest : later) hash = Crc32cConcat(hash, newest->crc, newest->bytes);
   return hash;
 }
 

@@ -1,7 +1,7 @@
 // HashKvOfFile: computes the HashKV that a member with this database would return.
 //
-// It reads the file twice, and keeps in memory the keys that were changed since the last
-// compaction; all keys, if that compaction had not finished.
+// It keeps in memory the keys that were changed since the last compaction, and reads their rows
+// twice; all keys, if that compaction had not finished.
 //
 // Errors: kDataLoss for a file that is not a valid database; kOutOfRange for a revision that is
 //   compacted or in the future, in the server's words.

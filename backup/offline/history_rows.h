@@ -17,9 +17,11 @@ class Reader;
 
 namespace quorate::backup::offline {
 
-// Visits every change, oldest first, until the visitor returns false.
+// Visits every change, oldest first, until the visitor returns false. Most changes up to the
+// revision `skip_to` are skipped without being read, but never the last of them.
 Status ForEachChange(server::bolt::Reader& reader,
-                     const std::function<Result<bool>(const LaterRow&)>& visit);
+                     const std::function<Result<bool>(const LaterRow&)>& visit,
+                     std::int64_t skip_to = 0);
 
 // The revision of the last row up to `last`; 0: there is none.
 Result<std::int64_t> LastRowUpTo(server::bolt::Reader& reader, std::int64_t last);

@@ -96,11 +96,13 @@ Status WriteLog(io::Disk& disk, const std::string& directory, const Plan& plan) 
   return writer->Sync();
 }
 
-// Builds the member in the directory `building`, and moves it to its place when it is complete.
-Status BuildMember(io::ChecksummedDisk& disk, std::string_view path, const RestoreOptions& options,
-                   Plan& plan, const std::string& building) {
+// store: already has the history, in the directory `building`; null: nothing has been written.
+Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
+                     const RestoreOptions& options, Plan& plan, const std::string& building,
+                     std::unique_ptr<StoreWriter> store) {
   Restored& restored = plan.restored;
-  TRY(io::RemoveTree(disk, building));
+  const bool has_history = store != nullptr;
+  if (!has_history) TRY(io::RemoveTree(disk, building));
   TRY(disk.MakeDirectories(building + "/snap"));
   const DatabaseChanges changes{restored.members,
                                 plan.conf_state,
@@ -110,12 +112,25 @@ Status BuildMember(io::ChecksummedDisk& disk, std::string_view path, const Resto
                                 options.later,
                                 options.bumped_revision_min,
                                 options.dropped_accounts};
-  const Revisions revisions =
-      TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes, options.may_move_file));
+  Revisions revisions;
+  if (options.format == DatabaseFormat::kQuorate) {
+    if (!has_history) store = TRY(StoreWriter::Create(disk, building));
+    revisions = TRY(WriteRestoredRows(disk, path, *store, changes, has_history));
+    restored.ignored_buckets = TRY(store->Finish(plan.conf_state, restored.members));
+  } else {
+    const std::string database = building + "/snap/db";
+    revisions = TRY(WriteRestoredDatabase(disk, path, database, changes, options.may_move_file));
+    TRY(server::snapshot::SaveChecksums(disk, database));  // syncs the directory
+  }
   restored.revision = revisions.latest;
   restored.revision_bumped = revisions.bumped;
-  TRY(server::snapshot::SaveChecksums(disk, building + "/snap/db"));  // syncs the directory
+  return {};
+}
 
+// Adds the log to the directory `building`, and moves that to its place.
+Status CompleteMember(io::Disk& disk, const RestoreOptions& options, const Plan& plan,
+                      const std::string& building) {
+  const Restored& restored = plan.restored;
   // If the log is in another directory, it is complete before the database gets its name.
   const bool apart = !options.wal_directory.empty();
   const std::string log = apart ? restored.wal_directory + kUnfinished : building + "/wal";
@@ -138,19 +153,22 @@ Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
 }
 
 Result<Restored> RestoreSnapshot(io::ChecksummedDisk& disk, std::string_view path,
-                                 const RestoreOptions& options) {
+                                 const RestoreOptions& options, ReceivedSnapshot received) {
   Plan plan = TRY(MakePlan(options));
   const Restored& restored = plan.restored;
   TRY(CheckDirectories(disk, restored));
   if (!options.skip_hash_check) TRY(CheckDigest(disk, path));
-  plan.restored.completeness = TRY(CheckCompleteness(disk, path, options.expected));
+  if (!received.completeness)
+    received.completeness = TRY(CheckCompleteness(disk, path, options.expected));
+  plan.restored.completeness = *std::move(received.completeness);
   if (const auto& defect = restored.completeness.defect; defect && !options.allow_incomplete) {
     return Error{Code::kDataLoss, "the snapshot is incomplete: " + *defect +
                                       " (a restore with --allow-incomplete recovers what is left)"};
   }
   const std::string building =
       io::JoinPath(restored.data_directory, server::snapshot::kRestoringMemberName);
-  const Status built = BuildMember(disk, path, options, plan, building);
+  Status built = WriteDatabase(disk, path, options, plan, building, std::move(received.store));
+  if (built.ok()) built = CompleteMember(disk, options, plan, building);
   if (built.ok()) return std::move(plan.restored);
   // Half a member is of no use to anybody, and it may have filled the disk.
   for (const std::string& half : {building, restored.wal_directory + kUnfinished}) {

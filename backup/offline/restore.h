@@ -1,9 +1,8 @@
-// Restore: makes a new member's data directory from a snapshot file, in etcd's layout.
+// Restore: makes a new member's data directory from a snapshot file.
 //
-// Both etcd and quorate-server can start with the result. It consists of member/snap/db, with the
-// new members and the log position of a new cluster, and of a write-ahead log with one
-// configuration change for each member. Restore every member of the new cluster from the same file,
-// with the same initial cluster and token.
+// It consists of a database, with the new members and the log position of a new cluster, and of a
+// write-ahead log with one configuration change for each member. Restore every member of the new
+// cluster from the same file, with the same initial cluster and token.
 //
 // The directory is built as member.restoring, and renamed when it is complete and synced. So an
 // interrupted restore can simply be run again. Unlike etcdutl, this restore removes an old NOSPACE
@@ -16,12 +15,15 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "backup/offline/account_names.h"
 #include "backup/offline/completeness.h"
 #include "backup/offline/later_history.h"
+#include "backup/offline/store_writer.h"
 #include "foundation/io/checksummed_disk.h"
 #include "server/membership/member.h"
 #include "server/snapshot/restore_files.h"
@@ -30,6 +32,11 @@ namespace quorate::backup::offline {
 
 // A file with this name may exist in the data directory.
 using server::snapshot::kFetchedSnapshotName;
+
+enum class DatabaseFormat : std::uint8_t {
+  kEtcd,     // member/snap/db, which etcd opens and quorate-server imports
+  kQuorate,  // member/store; needs the real disk
+};
 
 struct RestoreOptions {
   std::string name = "default";
@@ -51,6 +58,7 @@ struct RestoreOptions {
   bool allow_incomplete = false;
   std::int64_t bumped_revision_min = 0;  // a bump raises the revision at least to this one
   AccountNames dropped_accounts{};       // left out; the other users lose these roles
+  DatabaseFormat format = DatabaseFormat::kEtcd;
 };
 
 struct Restored {
@@ -62,12 +70,19 @@ struct Restored {
   std::int64_t revision = 0;                        // the last change in the file
   std::int64_t revision_bumped = 0;                 // after bump_revision; 0: not bumped
   Completeness completeness;                        // a defect only with allow_incomplete
+  std::vector<std::string> ignored_buckets;         // unknown ones, which kQuorate leaves out
+};
+
+// The work that was done during the download of the file (receive_snapshot.h).
+struct ReceivedSnapshot {
+  std::optional<Completeness> completeness;
+  std::unique_ptr<StoreWriter> store;  // has the history, which the file then lacks
 };
 
 Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
                                  const RestoreOptions& options);
 // The same for a file that the caller has written through this disk.
 Result<Restored> RestoreSnapshot(io::ChecksummedDisk& disk, std::string_view path,
-                                 const RestoreOptions& options);
+                                 const RestoreOptions& options, ReceivedSnapshot received = {});
 
 }  // namespace quorate::backup::offline

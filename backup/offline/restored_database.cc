@@ -62,13 +62,71 @@ Result<server::mvcc::DecodedRow> DecodeHistoryRow(std::string_view key) {
   return *row;
 }
 
+// RewriteOutput: the new database, in either format.
+class RewriteOutput {
+ public:
+  virtual ~RewriteOutput() = default;
+  virtual Status BeginBucket(std::string_view name) = 0;
+  virtual Status Put(std::string_view key, std::string_view value) = 0;
+  // Prepares to append to the history that the output already has. Returns its last revision.
+  virtual Result<std::int64_t> ContinueHistory() = 0;
+};
+
+class BoltOutput final : public RewriteOutput {
+ public:
+  BoltOutput(server::bolt::Reader& source, server::bolt::Writer& writer)
+      : source_(source), writer_(writer) {}
+
+  Status BeginBucket(std::string_view name) override { return writer_.BeginBucket(name); }
+  Status Put(std::string_view key, std::string_view value) override {
+    return writer_.Put(key, value);
+  }
+  // REQUIRES: the writer extends the source's own file.
+  Result<std::int64_t> ContinueHistory() override {
+    const server::bolt::LastPath path = TRY(source_.ReadLastPath(*source_.Find("key")));
+    writer_.Continue(path);
+    if (path.leaf.empty()) return std::int64_t{0};
+    return TRY(DecodeHistoryRow(path.leaf.back().key)).id.main.value;
+  }
+
+ private:
+  server::bolt::Reader& source_;
+  server::bolt::Writer& writer_;
+};
+
+class StoreOutput final : public RewriteOutput {
+ public:
+  explicit StoreOutput(StoreWriter& store) : store_(store) {}
+
+  Status BeginBucket(std::string_view name) override {
+    store_.BeginBucket(name);
+    return {};
+  }
+  Status Put(std::string_view key, std::string_view value) override {
+    return store_.Put(key, value);
+  }
+  Result<std::int64_t> ContinueHistory() override { return store_.last_revision(); }
+
+ private:
+  StoreWriter& store_;
+};
+
+Result<std::unique_ptr<server::bolt::Reader>> OpenSourceDatabase(io::Disk& disk,
+                                                                 std::string_view path) {
+  auto reader = TRY(server::bolt::Reader::Open(disk, path));
+  if (reader->Find("key") == nullptr) {
+    return Error{Code::kDataLoss, std::string(path) + ": not a database of etcd"};
+  }
+  return reader;
+}
+
 // Rewrite: reads the old database once and writes the new one.
 class Rewrite {
  public:
-  enum class History { kCopy, kKeep };  // kKeep: `out` extends the source's own file
+  enum class History { kCopy, kKeep };  // kKeep: `out` already has the source's history
 
   Rewrite(server::bolt::Reader& source, const DatabaseChanges& changes, History history,
-          server::bolt::Writer& out)
+          RewriteOutput& out)
       : source_(source), changes_(changes), history_(history), out_(out) {}
 
   Result<Revisions> Run() {
@@ -158,11 +216,7 @@ class Rewrite {
   }
 
   Status KeepHistory() {
-    const server::bolt::LastPath path = TRY(source_.ReadLastPath(*source_.Find("key")));
-    if (!path.leaf.empty()) {
-      revisions_.latest = TRY(DecodeHistoryRow(path.leaf.back().key)).id.main.value;
-    }
-    out_.Continue(path);
+    revisions_.latest = TRY(out_.ContinueHistory());
     return Bump();
   }
 
@@ -277,7 +331,7 @@ class Rewrite {
   server::bolt::Reader& source_;
   const DatabaseChanges& changes_;
   const History history_;
-  server::bolt::Writer& out_;
+  RewriteOutput& out_;
   Revisions revisions_;
   std::int64_t compact_revision_ = 0;                             // 0: the snapshot's
   NewestChanges newest_changes_;                                  // empty: every change is kept
@@ -319,17 +373,15 @@ Status CheckDigest(io::Disk& disk, std::string_view path) {
 
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
                                         const DatabaseChanges& changes, bool may_move_file) {
-  const auto reader = TRY(server::bolt::Reader::Open(disk, from));
-  if (reader->Find("key") == nullptr) {
-    return Error{Code::kDataLoss, std::string(from) + ": not a database of etcd"};
-  }
+  const auto reader = TRY(OpenSourceDatabase(disk, from));
   // A later history is checked against every row. A copy of etcd's file loses its free pages, which
   // would count against the quota of a restored etcd.
   const bool moves = may_move_file && changes.later == nullptr && reader->is_from_writer();
   const auto history = moves ? Rewrite::History::kKeep : Rewrite::History::kCopy;
   Revisions revisions;
   const auto fill = [&](server::bolt::Writer& writer) -> Status {
-    revisions = TRY(Rewrite(*reader, changes, history, writer).Run());
+    BoltOutput out(*reader, writer);
+    revisions = TRY(Rewrite(*reader, changes, history, out).Run());
     return {};
   };
   if (moves) {
@@ -339,6 +391,14 @@ Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, s
     TRY(server::bolt::WriteFile(disk, to, fill));
   }
   return revisions;
+}
+
+Result<Revisions> WriteRestoredRows(io::Disk& disk, std::string_view from, StoreWriter& store,
+                                    const DatabaseChanges& changes, bool has_history) {
+  const auto reader = TRY(OpenSourceDatabase(disk, from));
+  StoreOutput out(store);
+  const auto history = has_history ? Rewrite::History::kKeep : Rewrite::History::kCopy;
+  return Rewrite(*reader, changes, history, out).Run();
 }
 
 }  // namespace quorate::backup::offline

@@ -7,6 +7,7 @@
 
 #include "backup/offline/account_names.h"
 #include "backup/offline/later_history.h"
+#include "backup/offline/store_writer.h"
 #include "foundation/io/disk.h"
 #include "server/membership/member.h"
 #include "server/raft/types.h"
@@ -39,5 +40,9 @@ bool HasDigest(std::uint64_t file_bytes);
 // not depend on the size of the history. `from` may then be gone, also after an error.
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
                                         const DatabaseChanges& changes, bool may_move_file);
+
+// Passes the same rows to a StoreWriter. has_history: it already has the file's revisions.
+Result<Revisions> WriteRestoredRows(io::Disk& disk, std::string_view from, StoreWriter& store,
+                                    const DatabaseChanges& changes, bool has_history);
 
 }  // namespace quorate::backup::offline

@@ -5,8 +5,10 @@
 #include "backup/contract/failure.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/inventory.h"
+#include "backup/offline/receive_snapshot.h"
 #include "backup/restore/confirm_damage.h"
 #include "backup/restore/disk_space.h"
+#include "backup/restore/scratch_disk.h"
 #include "foundation/base/etcd_errors.h"
 
 namespace quorate::backup::restore {
@@ -14,15 +16,21 @@ namespace {
 
 using snapshot::DamagedBackup;
 
-// Fetch has checked the file's SHA-256. A plain file may have got that from Fetch itself, so only
+// Download checks the file's SHA-256. A plain file may have got that from Download itself, so only
 // the copying of its rows can show that it is sound.
-Result<offline::Restored> RestoreFetched(const objectstore::ObjectStore& store,
-                                         const snapshot::Entry& entry, io::ChecksummedDisk& disk,
-                                         const std::string& path, offline::RestoreOptions options) {
+offline::RestoreOptions OptionsFor(const snapshot::Entry& entry, offline::RestoreOptions options) {
   options.skip_hash_check = true;
   options.may_move_file = !entry.plain;
   options.expected = entry.manifest.content();
-  auto restored = offline::RestoreSnapshot(disk, path, options);
+  return options;
+}
+
+Result<offline::Restored> RestoreFetched(const objectstore::ObjectStore& store,
+                                         const snapshot::Entry& entry, io::ChecksummedDisk& disk,
+                                         const std::string& path,
+                                         const offline::RestoreOptions& options,
+                                         offline::ReceivedSnapshot received) {
+  auto restored = offline::RestoreSnapshot(disk, path, options, std::move(received));
   // With an archive, the damage may be a segment's.
   if (restored.ok() || restored.error().code != Code::kDataLoss || options.later != nullptr)
     return restored;
@@ -65,21 +73,29 @@ Status CompareWithManifest(objectstore::ObjectStore& store, const snapshot::Entr
 // backup's data. The archive is replayed afterwards, so that its damage never condemns the backup.
 Result<offline::Restored> FetchAndRestore(
     objectstore::ObjectStore& store, const snapshot::Entry& entry, io::ChecksummedDisk& checked,
-    const std::string& folder, const offline::RestoreOptions& options,
+    const std::string& folder, const offline::RestoreOptions& requested,
     const snapshot::Watcher& watcher, const std::function<Status(const std::string&)>& inspect) {
+  const offline::RestoreOptions options = OptionsFor(entry, requested);
   const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
   const std::string member = io::JoinPath(options.data_directory, "member");
   std::optional<offline::Restored> restored;
+  std::optional<offline::Completeness> completeness;
+  const auto download = [&](const offline::SnapshotSink& sink) {
+    return failure::Attribute(snapshot::Download(store, entry, sink, watcher),
+                              failure::StoreReason);
+  };
   const auto read_backup = [&]() -> Status {
     if (restored) TRY(io::RemoveTree(checked, member));  // of the first read
-    TRY(failure::Attribute(snapshot::Fetch(store, entry, checked, snapshot, watcher),
-                           failure::StoreReason));
+    auto received = TRY(failure::Attribute(
+        offline::ReceiveSnapshot(checked, snapshot, options, download), failure::DiskReason));
     if (options.later == nullptr) {
-      restored = TRY(RestoreFetched(store, entry, checked, snapshot, options));
+      restored = TRY(RestoreFetched(store, entry, checked, snapshot, options, std::move(received)));
       return inspect(member + "/snap/db");
     }
-    const auto defect =
-        TRY(offline::CheckCompleteness(checked, snapshot, entry.manifest.content())).defect;
+    completeness = received.completeness;
+    if (!completeness)
+      completeness = TRY(offline::CheckCompleteness(checked, snapshot, options.expected));
+    const auto& defect = completeness->defect;
     if (defect && !options.allow_incomplete)
       return DamagedBackup(store, entry, "the snapshot is incomplete: " + *defect);
     return inspect(snapshot);
@@ -87,8 +103,9 @@ Result<offline::Restored> FetchAndRestore(
   TRY(ConfirmDamage(store, entry,
                     [&] { return failure::Attribute(read_backup(), failure::DatabaseReason); }));
   if (restored) return *std::move(restored);
-  return failure::Attribute(RestoreFetched(store, entry, checked, snapshot, options),
-                            failure::DatabaseReason);
+  return failure::Attribute(
+      RestoreFetched(store, entry, checked, snapshot, options, {completeness, nullptr}),
+      failure::DatabaseReason);
 }
 
 Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
@@ -123,11 +140,15 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
 Result<VerifyResult> CompareChecksums(objectstore::ObjectStore& store, const snapshot::Entry& entry,
                                       io::Disk& disk, const std::string& folder,
                                       const snapshot::Watcher& watcher) {
-  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
-  TRY(ConfirmDamage(store, entry,
-                    [&] { return snapshot::Fetch(store, entry, disk, snapshot, watcher); }));
-  if (!entry.plain) return VerifyResult{};
+  if (!entry.plain) {
+    const auto discard = [](std::string_view) { return Status(); };
+    TRY(ConfirmDamage(store, entry,
+                      [&] { return snapshot::Download(store, entry, discard, watcher); }));
+    return VerifyResult{};
+  }
   // Nothing but the snapshot file itself tells its revision.
+  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
+  TRY(snapshot::Fetch(store, entry, disk, snapshot, watcher));
   const auto file = TRY(failure::Attribute(offline::HashKvOfFile(disk, snapshot, Revision{0}),
                                            failure::DatabaseReason));
   return VerifyResult{.revision = file.revision};
@@ -160,6 +181,10 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   io::ChecksummedDisk checked(disk);
   auto restored = FetchAndRestore(store, entry, checked, directory, options, watcher,
                                   [](const std::string&) { return Status(); });
+  if (!restored.ok()) {
+    const std::string unfinished = io::JoinPath(directory, server::snapshot::kRestoringMemberName);
+    static_cast<void>(io::RemoveTree(disk, unfinished).ok());  // or else the next restore does
+  }
   const Status removed = failure::Attribute(io::RemoveTree(disk, snapshot), failure::DiskReason);
   if (!restored.ok()) return std::move(restored).error();
   TRY(Status(removed));
@@ -174,10 +199,11 @@ Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Ent
   const std::string folder = io::JoinPath(scratch, "quorate-verify-" + entry.manifest.sha256);
   TRY(failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason));
   TRY(failure::Attribute(disk.MakeDirectories(folder), failure::DiskReason));
-  io::ChecksummedDisk checked(disk);
+  ScratchDisk unsynced(disk);
+  io::ChecksummedDisk checked(unsynced);
   auto result =
       checksum_only
-          ? CompareChecksums(store, entry, disk, folder, watcher)
+          ? CompareChecksums(store, entry, checked, folder, watcher)
           : failure::Attribute(RestoreAndCompare(store, entry, checked, folder, watcher, history),
                                failure::DatabaseReason);
   const Status removed = failure::Attribute(io::RemoveTree(disk, folder), failure::DiskReason);

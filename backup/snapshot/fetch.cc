@@ -1,10 +1,11 @@
 #include "backup/snapshot/fetch.h"
 
 #include <algorithm>
-#include <future>
 #include <optional>
+#include <utility>
 
 #include "backup/codec/inflater.h"
+#include "backup/codec/pipeline_stage.h"
 #include "backup/codec/seal.h"
 #include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
@@ -15,61 +16,43 @@ namespace {
 
 constexpr std::size_t kDigestBytes = 32;
 constexpr std::size_t kSectorBytes = 512;  // a database is a whole number of them
-constexpr std::size_t kHashedBlockBytes = std::size_t{2} << 20U;
+constexpr std::size_t kStoredBufferBytes = std::size_t{2} << 20U;
+constexpr std::size_t kSnapshotBufferBytes = std::size_t{8} << 20U;
 
-// SnapshotFile: writes the file, and hashes all of it except the SHA-256 at its end. Hashing is
-// half of the work, so another thread hashes one block while the next is written.
-class SnapshotFile {
+// SnapshotDigest: hashes a snapshot, except for the SHA-256 at its end.
+class SnapshotDigest {
  public:
-  explicit SnapshotFile(io::File& file) : file_(file) {}
-
-  Status Write(std::string_view bytes) {
-    TRY(failure::Attribute(file_.Append(AsBytes(bytes)), failure::DiskReason));
+  void Add(std::string_view bytes) {
     size_ += bytes.size();
-    unhashed_ += bytes;
-    if (unhashed_.size() >= kHashedBlockBytes)
-      HashAllButTail(std::launch::async | std::launch::deferred);
-    return {};
-  }
-  // Adds the SHA-256 that a database copied from a data directory does not have.
-  Status AddDigest() {
-    if (hashing_.valid()) hashing_.wait();
-    hash_.Update(unhashed_);
-    return failure::Attribute(file_.Append(AsBytes(hash_.Finish())), failure::DiskReason);
+    if (bytes.size() > kDigestBytes) {
+      hash_.Update(std::exchange(tail_, {}));
+      hash_.Update(bytes.substr(0, bytes.size() - kDigestBytes));
+      bytes.remove_prefix(bytes.size() - kDigestBytes);
+    }
+    tail_ += bytes;
+    const std::size_t surplus = tail_.size() - std::min(tail_.size(), kDigestBytes);
+    hash_.Update(std::string_view(tail_).substr(0, surplus));
+    tail_.erase(0, surplus);
   }
   std::uint64_t size() const { return size_; }
-  std::string tail() const {
-    return unhashed_.substr(unhashed_.size() - std::min(unhashed_.size(), kDigestBytes));
-  }
-  std::string Digest() {
-    HashAllButTail(std::launch::deferred);
-    hashing_.wait();
+  const std::string& tail() const { return tail_; }
+  std::string Finish() { return hash_.Finish(); }
+  std::string FinishWithTail() {
+    hash_.Update(tail_);
     return hash_.Finish();
   }
 
  private:
-  void HashAllButTail(std::launch launch) {
-    if (hashing_.valid()) hashing_.wait();
-    block_.clear();
-    block_ += tail();
-    block_.swap(unhashed_);
-    block_.resize(block_.size() - unhashed_.size());
-    hashing_ = std::async(launch, [this] { hash_.Update(block_); });
-  }
-
-  io::File& file_;
   std::uint64_t size_ = 0;
-  std::string unhashed_;
-  std::string block_;
+  std::string tail_;
   Sha256 hash_;
-  std::future<void> hashing_;  // last, because its end waits for the thread
 };
 
 // Unpacker: decrypts and decompresses what comes from the store.
 class Unpacker {
  public:
-  Unpacker(const Entry& entry, SnapshotFile& file)
-      : inflater_([&file](std::string_view bytes) { return file.Write(bytes); }) {
+  Unpacker(const Entry& entry, codec::PipelineStage& snapshot)
+      : inflater_([&snapshot](std::string_view bytes) { return snapshot.Write(bytes); }) {
     if (!entry.key.has_value()) return;
     opener_.emplace(*entry.key, kSnapshotName,
                     [this](std::string_view bytes) { return inflater_.Write(bytes); });
@@ -104,22 +87,24 @@ std::string Differs(const std::string& what, const std::string& found,
 }
 
 // Reads the object to its end, and compares it with the manifest if there is one.
-Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotFile& snapshot,
-                  const Watcher& watcher) {
+Status ReadObject(objectstore::ObjectStore& store, const Entry& entry,
+                  codec::PipelineStage& snapshot, const Watcher& watcher) {
   const Manifest& manifest = entry.manifest;
   const std::string key =
       entry.plain ? entry.location : entry.location + "/" + std::string(kSnapshotName);
   Unpacker unpacker(entry, snapshot);
+  codec::PipelineStage unpacking({[&](std::string_view bytes) { return unpacker.Write(bytes); }},
+                                 kStoredBufferBytes);
   Sha256 stored;
   std::uint64_t done = 0;
-  Status unpacked;
   Status read = store.Read(key, 0, [&](std::string_view bytes) -> Status {
     stored.Update(bytes);
     done += bytes.size();
     watcher(done, manifest.stored_bytes);
-    unpacked = AsDamage(unpacker.Write(bytes));
-    return unpacked;
+    return AsDamage(unpacking.Write(bytes));
   });
+  // All that was read is unpacked, so that the same damage gives the same error with any timing.
+  Status unpacked = AsDamage(unpacking.Finish());
   if (unpacked.ok() && !read.ok() && read.error().code != Code::kNotFound) return read;
   if (!unpacked.ok()) return unpacked;
   if (!read.ok()) return Damaged(std::string(kSnapshotName) + " is missing");
@@ -136,8 +121,8 @@ Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotF
   return AsDamage(unpacker.Finish());
 }
 
-Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
-  const std::string inner = snapshot.Digest();
+Status CheckDatabase(const Manifest& manifest, SnapshotDigest& snapshot) {
+  const std::string inner = snapshot.Finish();
   if (snapshot.size() == manifest.size_bytes && inner == snapshot.tail() &&
       ToHex(inner) == manifest.database_sha256) {
     return {};
@@ -146,49 +131,58 @@ Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
 }
 
 // Source: etcd etcdutl/snapshot/v3_snapshot.go (how a file shows that it ends with its SHA-256).
-Status CheckPlain(SnapshotFile& snapshot) {
+Status CheckPlain(SnapshotDigest& snapshot, const codec::Sink& write) {
   const std::uint64_t rest = snapshot.size() % kSectorBytes;
   if (snapshot.size() < kSectorBytes || (rest != 0 && rest != kDigestBytes)) {
     return Damaged("it is not an etcd snapshot, or it is truncated: it has " +
                    std::to_string(snapshot.size()) + " bytes");
   }
-  if (rest == 0) {
-    return snapshot.AddDigest();
-  }
-  if (snapshot.Digest() == snapshot.tail()) return {};
+  // A database that was copied from a data directory gets the SHA-256 that it lacks.
+  if (rest == 0) return write(snapshot.FinishWithTail());
+  if (snapshot.Finish() == snapshot.tail()) return {};
   return Damaged("its database does not match the SHA-256 at its end");
 }
 
-Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& file,
-                 const Watcher& watcher) {
+}  // namespace
+
+Status Download(objectstore::ObjectStore& store, const Entry& entry, const codec::Sink& sink,
+                const Watcher& watcher) {
   if (entry.manifest.encrypted() && !entry.key.has_value()) {
     return failure::KeyMissing("encrypted backup " + store.AddressOf(entry.location) +
                                " needs key \"" + entry.manifest.key + "\"");
   }
-  SnapshotFile snapshot(file);
+  SnapshotDigest digest;
+  const codec::Sink hash = [&digest](std::string_view bytes) {
+    digest.Add(bytes);
+    return Status();
+  };
+  const codec::Sink write = [&sink](std::string_view bytes) {
+    return failure::Attribute(sink(bytes), failure::DiskReason);
+  };
+  codec::PipelineStage snapshot({hash, write}, kSnapshotBufferBytes);
   Status good;
   if (IsMisplaced(entry.location, entry.manifest)) {
     good = Damaged("its manifest belongs to another backup, taken " + entry.manifest.created +
                    " at revision " + std::to_string(entry.manifest.revision));
   }
   if (good.ok()) good = ReadObject(store, entry, snapshot, watcher);
+  if (good.ok()) good = snapshot.Finish();
   if (good.ok()) {
-    good = entry.plain ? CheckPlain(snapshot) : CheckDatabase(entry.manifest, snapshot);
+    good = entry.plain ? CheckPlain(digest, write) : CheckDatabase(entry.manifest, digest);
   }
   if (!good.ok() && failure::IsDamage(good.error())) {
     return DamagedBackup(store, entry, good.error().message);
   }
-  TRY(Status(good));
-  return failure::Attribute(file.Sync(), failure::DiskReason);
+  return good;
 }
-
-}  // namespace
 
 Status Fetch(objectstore::ObjectStore& store, const Entry& entry, io::Disk& disk,
              const std::string& path, const Watcher& watcher) {
   auto file =
       TRY(failure::Attribute(disk.Open(path, io::OpenMode::kTruncate), failure::DiskReason));
-  Status done = FetchInto(store, entry, *file, watcher);
+  const auto append = [&file](std::string_view bytes) { return file->Append(AsBytes(bytes)); };
+  Status done = Download(store, entry, append, watcher);
+  if (done.ok()) done = failure::Attribute(file->Sync(), failure::DiskReason);
   if (!done.ok()) {
     file.reset();
     const Status removed = disk.Remove(path);

@@ -10,6 +10,8 @@
 //
 // Errors: kDataLoss "... is damaged: ..."; kFailedPrecondition for an encrypted backup without its
 //   key (see Unlock); the store's and the Disk's own.
+// Thread: one, which reads from the store and calls the watcher. Unpacking, hashing and writing
+//   each run on another.
 #pragma once
 
 #include <string>
@@ -22,5 +24,10 @@ namespace quorate::backup::snapshot {
 
 Status Fetch(objectstore::ObjectStore& store, const Entry& entry, io::Disk& disk,
              const std::string& path, const Watcher& watcher);
+
+// Like Fetch, but passes the snapshot to a sink, on another thread. The bytes are verified only
+// when this has returned ok. An error of the sink counts as one of the local disk.
+Status Download(objectstore::ObjectStore& store, const Entry& entry, const codec::Sink& sink,
+                const Watcher& watcher);
 
 }  // namespace quorate::backup::snapshot

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "backup/codec/pipeline_stage.h"
 #include "backup/codec/read_ahead.h"
 #include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
@@ -22,6 +23,10 @@ namespace quorate::backup::snapshot {
 namespace {
 
 using std::chrono::system_clock;
+
+constexpr std::uint64_t kMemoryBytesWithoutLimit = std::uint64_t{1} << 30U;
+// One part of a multipart upload is compressed while the previous one is sent.
+constexpr std::uint64_t kUploadBufferBytesMax = std::uint64_t{16} << 20U;
 
 // The higher the rank, the better it is to read from this member.
 std::pair<int, std::uint64_t> Rank(const etcdserverpb::StatusResponse& status, bool from_leader) {
@@ -160,21 +165,27 @@ Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, co
 }
 
 // Passes the snapshot from the member through zstd, encryption and SHA-256 to the store.
-Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
-                    objectstore::Upload& upload, Manifest& manifest, const SaveOptions& options,
-                    const Watcher& watcher) {
+Result<offline::Completeness> SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
+                                           objectstore::Upload& upload, Manifest& manifest,
+                                           const SaveOptions& options, const Watcher& watcher) {
+  const std::uint64_t memory = options.memory_limit_bytes.value_or(kMemoryBytesWithoutLimit);
+  const auto store = [&](std::string_view bytes) -> Status {
+    if (options.limiter != nullptr) TRY(options.limiter->Acquire(bytes.size()));
+    return upload.Write(bytes);
+  };
+  codec::PipelineStage uploading({store}, std::min(memory / 32, kUploadBufferBytesMax));
   Sha256 stored;
   const codec::Sink send = [&](std::string_view bytes) -> Status {
-    if (options.limiter != nullptr) TRY(options.limiter->Acquire(bytes.size()));
     stored.Update(bytes);
     manifest.stored_bytes += bytes.size();
-    return upload.Write(bytes);
+    return uploading.Write(bytes);
   };
   std::optional<codec::Sealer> sealer;
   if (options.key.has_value()) sealer.emplace(*options.key, kSnapshotName, send);
   codec::Compressor compressor(
       [&](std::string_view bytes) { return sealer ? sealer->Write(bytes) : send(bytes); },
-      options.compression_level);
+      options.compression_level,
+      codec::CompressionWorkersFor(options.compression_level, options.cpus, memory / 4));
   codec::ReadAhead ahead([&](std::string_view bytes) { return compressor.Write(bytes); });
   std::uint64_t done = 0;
   InventoryCollector questions(client, endpoint);
@@ -192,18 +203,19 @@ Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
   };
   const auto summary = TRY(failure::Attribute(etcdclient::FetchSnapshot(client, endpoint, receive),
                                               failure::ClusterReason));
-  const offline::Completeness checked = completeness.Finish();
+  offline::Completeness checked = completeness.Finish();
   if (checked.defect) return IncompleteSnapshot(manifest, *checked.defect);
   if (checked.last_revision > manifest.revision) manifest.last_revision = checked.last_revision;
   TRY(ahead.Finish());
   TRY(compressor.Finish());
   if (sealer.has_value()) TRY(sealer->Finish());
+  TRY(uploading.Finish());
   manifest.inventory = questions.known();
   manifest.size_bytes = summary.bytes;
   manifest.storage_version = summary.version;
   manifest.database_sha256 = ToHex(summary.sha256);
   manifest.sha256 = ToHex(stored.Finish());
-  return {};
+  return checked;
 }
 
 // The object in the store must be as long as what was sent.
@@ -240,14 +252,17 @@ Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
   const std::string description = saved.location + "/" + std::string(kManifestName);
 
   auto upload = TRY(store.BeginUpload(object));
-  Status sent = SendSnapshot(client, source.endpoint, *upload, manifest, options, watcher);
+  auto sent = SendSnapshot(client, source.endpoint, *upload, manifest, options, watcher);
   if (!sent.ok()) {
     Error error = std::move(sent).error();
     // The store did not fail.
     if (error.code == Code::kCancelled) error.reason = backup_contract::kReasonClusterFailed;
     return error;
   }
-  NoteHash(client, source.endpoint, manifest);
+  // A hash makes the member read all its data. A verification uses only the one for the snapshot's
+  // compact revision, so a second one is needed only if a compaction may have come in between.
+  if (manifest.hashes.empty() || manifest.hashes.front().compact_revision != sent->compact_revision)
+    NoteHash(client, source.endpoint, manifest);
   Status written = upload->Finish();
   if (written.ok()) written = CheckSize(store, object, manifest.stored_bytes);
   const bool manifest_sent = written.ok();

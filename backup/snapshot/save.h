@@ -16,7 +16,8 @@
 // A member whose revision is lower than that of the cluster's newest backup is refused: it lags, or
 // the cluster has lost data, and its backups must not push out the better ones.
 //
-// Thread: one.
+// Thread: one. Receiving, compressing and uploading overlap, so the upload and the limiter are used
+//   from another thread during the call.
 #pragma once
 
 #include <chrono>
@@ -60,6 +61,9 @@ struct SaveOptions {
   // higher revision. Without `timelines`, it starts a timeline. nullopt: never.
   std::optional<std::chrono::system_clock::time_point> recovered_at{};
   std::vector<backup_contract::Timeline> timelines{};  // recorded, unless the store has them
+  // The limits of the process, which determine the compression threads and the upload's buffer.
+  std::size_t cpus = 1;
+  std::optional<std::uint64_t> memory_limit_bytes{};
 };
 
 struct Saved {

@@ -21,6 +21,7 @@
 #include "ctl/output/text.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/duration.h"
+#include "server/process/resource_limits.h"
 
 namespace quorate::ctl::backup_commands {
 namespace {
@@ -60,6 +61,8 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   backup::snapshot::SaveOptions options = flags.save;
   options.tool = std::string("quoratectl ") + QUORATE_VERSION;
+  options.cpus = server::process::CountUsableCpus();
+  options.memory_limit_bytes = server::process::ReadMemoryLimit();
   options.returns_to =
       session.doors().environment(backup_contract::kReturnsToVariable).value_or("");
   if (options.compression_level < 1 ||
@@ -352,7 +355,8 @@ cli::Command BackupCommands() {
       RestoreBackupCommand(flags), RestoreKeysCommand(flags), CopyBackupCommand(flags),
       DeleteBackupCommand(flags),  RetainCommand(flags),      ArchiveCommand(flags),
       ResolveCommand(flags),       RangesCommand(flags),      ChangesCommand(flags),
-      BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags)};
+      BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags),
+      SaveManifestsCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

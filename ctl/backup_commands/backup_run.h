@@ -36,6 +36,7 @@ struct BackupFlags {
   backup::snapshot::SaveOptions save{};
   std::string recovered_at{};  // of save
   backup::offline::RestoreOptions restore{};
+  std::string database_format{};  // of restore
   bool skip_existing = false;
   bool checksum_only = false;
   std::string scratch{};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/database_format.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/deleted_accounts.h"
 #include "backup/restore/restore.h"
@@ -133,7 +134,7 @@ Result<RelatedClusters> ReadRelatedClusters(const BackupRun& run,
 
 // Clients may have seen revisions that never reached the store, so a margin is added.
 Status StartAbove(std::int64_t highest, backup::offline::RestoreOptions& options) {
-  constexpr std::int64_t kMargin = 1'000'000'000;
+  constexpr std::int64_t kMargin = backup_contract::kRestoreRevisionMargin;
   if (highest > std::numeric_limits<std::int64_t>::max() / 2) {
     return backup::failure::BadArguments(
         "the store names revision " + std::to_string(highest) +
@@ -166,11 +167,28 @@ Status AddOptionsFromStore(BackupRun& run, cli::Session& session,
   return {};
 }
 
+Result<backup::offline::DatabaseFormat> ReadDatabaseFormat(const BackupRun& run,
+                                                           const BackupFlags& flags) {
+  const bool has_flag = !flags.database_format.empty();
+  const std::string name =
+      has_flag ? flags.database_format : run.Variable(backup_contract::kDatabaseFormatVariable);
+  if (name.empty() || name == backup_contract::kEtcdDatabaseFormat)
+    return backup::offline::DatabaseFormat::kEtcd;
+  if (name == backup_contract::kQuorateDatabaseFormat)
+    return backup::offline::DatabaseFormat::kQuorate;
+  const std::string origin =
+      has_flag ? "--database-format" : backup_contract::kDatabaseFormatVariable;
+  return backup::failure::BadArguments(origin + " must be etcd or quorate, not \"" + name + "\"");
+}
+
 cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
                         const RestoreTargetFlags& target) {
   BackupRun run(session, flags);
   backup::offline::RestoreOptions options = flags.restore;
   if (options.data_directory.empty()) options.data_directory = options.name + ".etcd";
+  const auto format = ReadDatabaseFormat(run, flags);
+  if (!format.ok()) return run.Failed(format.error());
+  options.format = *format;
   // A pod that restarts long after the restore must not need the backup or its key any more.
   const std::string member = io::JoinPath(options.data_directory, "member");
   const auto exists = io::Exists(session.disk(), member);
@@ -199,6 +217,8 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
                                     flags.skip_existing, Show(progress));
   }();
   if (!result.ok()) return run.Failed(result.error());
+  for (const std::string& bucket : result->restored.ignored_buckets)
+    session.err() << "Warning: skipped the unknown bucket " << bucket << "\n";
   const std::string& location = source->entry.location;
   session.out() << "Restored " << source->Describe() << ": " << cli::Describe(result->restored)
                 << "\n";
@@ -251,6 +271,12 @@ cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
   for (cli::Flag& flag : FlagsOf(*target)) restore.flags.push_back(std::move(flag));
   restore.flags.push_back({backup_contract::kSkipExistingFlag, &flags->skip_existing,
                            "succeed without changes if the data directory already holds a member"});
+  restore.flags.push_back(
+      {.name = backup_contract::kDatabaseFormatFlag,
+       .target = &flags->database_format,
+       .help = "etcd, which both servers can start from, or quorate, which is faster "
+               "(QUORATE_DATABASE_FORMAT or etcd)",
+       .choices = {backup_contract::kEtcdDatabaseFormat, backup_contract::kQuorateDatabaseFormat}});
   restore.details =
       std::string(kLocation) +
       "\n"

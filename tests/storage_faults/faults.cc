@@ -11,6 +11,7 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <csignal>
 #include <cstdarg>
 #include <cstdint>
 #include <cstdio>
@@ -21,6 +22,7 @@ namespace {
 
 enum Operation : std::uint8_t { kOpen, kRead, kWrite, kSync, kLink, kRename, kOperations };
 constexpr int kFlipBit = -1;  // in place of an errno
+constexpr int kKill = -2;     // likewise
 
 struct Control {
   std::atomic<int> armed;
@@ -52,6 +54,7 @@ int FaultFor(Operation operation, std::string_view path) {
   if (operation != control.operation || number < control.first || number > control.last) return 0;
   if (number == control.first)
     path.copy(control.failed_path.data(), control.failed_path.size() - 1);
+  if (control.error == kKill) std::raise(SIGKILL);
   return control.error;
 }
 

@@ -16,6 +16,8 @@ ERRORS = {
     "link": ["EIO", "ENOSPC", "EPERM"],
     "rename": ["EIO", "ENOSPC", "EPERM"],
 }
+# In place of an error, the program is killed before the call.
+KILLS = {operation: [] if operation == "read" else ["kill"] for operation in ERRORS}
 CONTROL = struct.Struct("5i6i256s")
 
 
@@ -35,7 +37,7 @@ NO_FAULT = Fault("open", 0, "EMFILE")
 class Injector:
     def __init__(self, path, fault):
         self.path = path
-        error = -1 if fault.error == "flip" else getattr(errno, fault.error)
+        error = {"flip": -1, "kill": -2}.get(fault.error) or getattr(errno, fault.error)
         last = 2**31 - 1 if fault.lasting else fault.number
         path.write_bytes(CONTROL.pack(0, list(ERRORS).index(fault.operation), fault.number, last, error, *[0] * 6, b""))
         with open(path, "r+b") as file:

@@ -4,6 +4,7 @@ import http.client
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 
@@ -20,10 +21,11 @@ class OpenFailure(Exception):
     """An error that the user sees, which is an acceptable result of a fault."""
 
 
-def quoratectl(*words, environment=None):
+def quoratectl(*words, environment=None, may_be_killed=False):
     done = subprocess.run([BIN / "quoratectl", *words], capture_output=True, text=True, check=False,
                           timeout=2 * PATIENCE, env=os.environ | (environment or {}))
-    assert done.returncode >= 0, f"quoratectl crashed: {done.stderr}"
+    killed = may_be_killed and done.returncode == -signal.SIGKILL
+    assert done.returncode >= 0 or killed, f"quoratectl crashed: {done.stderr}"
     if done.returncode != 0:
         raise OpenFailure(done.stderr)
 

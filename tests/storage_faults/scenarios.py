@@ -131,8 +131,12 @@ def backup(case):
     case.check_restored("backup", "restore", "latest", store)
 
 
-def restore(case):
-    command = ["backup", "restore", "latest", f"--store=dir://{case.disk}/backups", *case.other.identity()]
+def restore_command(case, *flags):
+    return ["backup", "restore", "latest", f"--store=dir://{case.disk}/backups", *case.other.identity(), *flags]
+
+
+def restore(case, *flags):
+    command = restore_command(case, *flags)
     case.other.environment = case.faulty
     with case.armed():
         quoratectl(*command, environment=case.faulty)
@@ -142,6 +146,23 @@ def restore(case):
             quoratectl(*command)
         case.other.start()
     case.check_survival(case.other)
+
+
+def direct_restore(case):
+    restore(case, "--database-format=quorate")
+
+
+def killed_restore(case):
+    """As the init container of a pod, which runs again."""
+    command = restore_command(case, "--skip-existing")
+    direct = {"QUORATE_DATABASE_FORMAT": "quorate"}
+    with case.armed():
+        quoratectl(*command, environment=case.faulty | direct, may_be_killed=True)
+    quoratectl(*command, environment=direct)
+    assert [path.name for path in case.other.directory.iterdir()] == ["member"]
+    case.other.start()
+    assert not case.other.logged("imported etcd's data")
+    case.model.check(case.other)
 
 
 def transfer(case):
@@ -169,4 +190,4 @@ def receive(case):
 
 SCENARIOS = {"start": start, "range": read_range, "watch": watch, "write": write, "hash": hash_kv,
              "compaction": compaction, "snapshot": snapshot, "send": transfer, "receive": receive, "backup": backup,
-             "restore": restore}
+             "restore": restore, "direct-restore": direct_restore, "killed-restore": killed_restore}

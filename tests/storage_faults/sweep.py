@@ -19,7 +19,7 @@ import sys
 import tempfile
 import traceback
 
-from injector import ERRORS, NO_FAULT, Fault
+from injector import ERRORS, KILLS, NO_FAULT, Fault
 from member import Member, isolate, quoratectl
 from model import fill
 from scenarios import SCENARIOS, Case
@@ -64,9 +64,9 @@ def run_case(fixture, model, chosen):
         return outcome, case.injector.calls()
 
 
-def choose_faults(calls, options):
+def choose_faults(calls, errors, options):
     faults = [Fault(operation, number, error) for operation, count in calls.items()
-              for number in range(1, count + 1) for error in ERRORS[operation]]
+              for number in range(1, count + 1) for error in errors[operation]]
     assert faults, "the library saw no file operation"
     faults = [fault for fault in faults if fnmatch.fnmatchcase(str(fault), options.fault)]
     return random.Random(options.seed).sample(faults, min(options.sample or len(faults), len(faults)))
@@ -89,7 +89,7 @@ def main():
         for scenario in options.scenario:
             outcome, calls = run((scenario, NO_FAULT))
             assert outcome != "wrong", f"{sys.argv[0]} {scenario} --seed {options.seed} fails without a fault: {calls}"
-            faults = choose_faults(calls, options)
+            faults = choose_faults(calls, KILLS if scenario.startswith("killed") else ERRORS, options)
             outcomes = collections.Counter()
             for fault, (outcome, report) in zip(faults, pool.imap(run, [(scenario, f) for f in faults]), strict=True):
                 outcomes[outcome] += 1

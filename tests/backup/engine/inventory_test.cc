@@ -45,6 +45,7 @@ class InterceptingClient final : public etcdclient::Client {
                google::protobuf::MessageLite& response,
                const etcdclient::CallOptions& options) override {
     if (before_request) before_request();
+    if (std::string_view(method.path) == etcdclient::kHashKv.path) ++hashes;
     if (method.path == refused) return Error{refusal, "etcdserver: permission denied"};
     if (many_leases > 0 && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
       auto& answer = dynamic_cast<etcdserverpb::LeaseLeasesResponse&>(response);
@@ -73,6 +74,7 @@ class InterceptingClient final : public etcdclient::Client {
   std::function<std::string()> snapshot;  // empty: the member's own
   int many_leases = 0;                    // the number that it reports; 0: the real leases
   bool behind_proxy = false;              // the endpoint is that of a proxy
+  int hashes = 0;                         // HashKV requests so far
 
  private:
   std::unique_ptr<etcdclient::Client> member_;
@@ -464,6 +466,27 @@ TEST(LiveKeysTest, AgreesWithASetUntilItsLimitAndThenKnowsNothing) {
   keys.Set("one more", true);
   EXPECT_EQ(keys.count(), std::nullopt);
   EXPECT_EQ(keys.Set("0", true), std::nullopt);
+}
+
+TEST(BackupHashTest, TheMemberHashesItsDataAgainOnlyAfterACompaction) {
+  for (const bool compacts : {false, true}) {
+    sim::Prng random(1);
+    InProcessMember member;
+    etcdserverpb::PutRequest put;
+    put.set_key("k");
+    for (int i = 0; i < 3; ++i) ASSERT_EQ(member.Apply(RequestField::kPut, put), "ok");
+    InterceptingClient client(member.client());
+    client.snapshot = [&] {
+      if (compacts) RandomChanges(member, random).Compact();
+      return member.Snapshot();
+    };
+    sim::Disk disk(1);
+    objectstore::DirectoryStore store(disk, "store");
+    const auto saved = snapshot::Save(client, store, {}, {}, Ignore).value();
+    EXPECT_EQ(client.hashes, compacts ? 2 : 1);
+    const snapshot::Entry entry = snapshot::Find(store, saved.location).value();
+    EXPECT_TRUE(restore::Verify(store, entry, disk, "scratch", false, Ignore)->hash.has_value());
+  }
 }
 
 }  // namespace

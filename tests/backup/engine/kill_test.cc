@@ -1,7 +1,7 @@
 // quoratectl is killed before or after each call to the store. Every listed backup can then be
 // restored, the next run of the same command succeeds, and no garbage stays forever.
 //
-// QUORATE_RUNS=80 covers every call of every command. QUORATE_SEED=N sets the first run.
+// QUORATE_RUNS=100 covers every call of every command. QUORATE_SEED=N sets the first run.
 #include <gmock/gmock.h>
 #include <signal.h>
 
@@ -56,6 +56,11 @@ class KillTest : public testing::Test {
   }
 
   std::vector<std::string> Words(const std::string& command) const {
+    if (command == "direct restore") {
+      std::vector<std::string> words = Words("restore");
+      words.emplace_back("--database-format=quorate");
+      return words;
+    }
     std::vector<std::string> words = {
         test::Program("quoratectl"),       "--endpoints=" + server_->endpoint(), "backup", command,
         "--store=s3://backups/" + prefix_, "--s3-endpoint=" + proxy_->endpoint()};
@@ -123,7 +128,7 @@ class KillTest : public testing::Test {
 };
 
 TEST_F(KillTest, TheNextRunSucceedsAndLeavesNoGarbage) {
-  const std::vector<std::string> commands = {"save", "copy", "restore", "delete"};
+  const std::vector<std::string> commands = {"save", "copy", "restore", "direct restore", "delete"};
   const std::uint64_t first = test::FirstSeed();
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 14);
   for (std::uint64_t run = first; run < first + runs && !HasFailure(); ++run) {
@@ -140,6 +145,11 @@ TEST_F(KillTest, TheNextRunSucceedsAndLeavesNoGarbage) {
     ExpectOnlyGoodBackups();
     const auto again = test::RunCommand(Words(command), "", Variables());
     EXPECT_EQ(again.exit, 0) << again.err;
+    if (command.ends_with("restore")) {
+      EXPECT_THAT(disk_.List(Data()).value(), testing::ElementsAre("member"));
+      const auto verified = test::RunCommand({test::Program("quoratectl"), "verify", Data()});
+      EXPECT_EQ(verified.exit, 0) << verified.out;
+    }
     ExpectOnlyGoodBackups();
     ExpectNoGarbage();
   }

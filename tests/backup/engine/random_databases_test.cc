@@ -12,6 +12,7 @@
 #include "backup/restore/restore.h"
 #include "backup/snapshot/save.h"
 #include "foundation/base/restored_hash.h"
+#include "tests/backup/engine/compare_formats.h"
 #include "tests/backup/engine/in_process_member.h"
 #include "tests/backup/engine/no_progress.h"
 #include "tests/sim/disk.h"
@@ -200,8 +201,11 @@ class RandomDatabase {
   // hash from a test restore of the same state.
   Status CompareBumped(const snapshot::Entry& entry, offline::RestoreOptions options,
                        std::uint32_t content) {
+    // Only a sample, because this needs the real disk.
+    if (random_.Chance(80)) TRY(CompareFormats(store_, entry, options));
     options.bump_revision = 1000;
     options.mark_compacted = true;
+    if (random_.Chance(80)) TRY(CompareFormats(store_, entry, options));
     TRY(io::RemoveTree(disk_, "data"));
     TRY(restore::Restore(store_, entry, disk_, options, false, Ignore));
     EXPECT_EQ(TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db")), content);
