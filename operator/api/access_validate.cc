@@ -50,19 +50,4 @@ std::vector<Violation> Validate(const EtcdUser& user) {
   return check.Take();
 }
 
-std::vector<Violation> ValidateChange(const EtcdRole& before, const EtcdRole& after) {
-  Check check;
-  check.That(before.spec.cluster_ref == after.spec.cluster_ref, "spec.clusterRef",
-             "the cluster of a role cannot be changed; create a new EtcdRole");
-  return check.Take();
-}
-
-std::vector<Violation> ValidateChange(const EtcdUser& before, const EtcdUser& after) {
-  Check check;
-  check.That(
-      before.spec.cluster_ref == after.spec.cluster_ref && before.spec.name == after.spec.name,
-      "spec", "the cluster and the name of a user cannot be changed; create a new EtcdUser");
-  return check.Take();
-}
-
 }  // namespace quorate::op::api

@@ -13,7 +13,4 @@ namespace quorate::op::api {
 std::vector<Violation> Validate(const EtcdRole& role);
 std::vector<Violation> Validate(const EtcdUser& user);
 
-std::vector<Violation> ValidateChange(const EtcdRole& before, const EtcdRole& after);
-std::vector<Violation> ValidateChange(const EtcdUser& before, const EtcdUser& after);
-
 }  // namespace quorate::op::api

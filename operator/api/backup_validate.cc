@@ -28,18 +28,4 @@ std::vector<Violation> Validate(const EtcdBackupSchedule& schedule) {
   return check.Take();
 }
 
-std::vector<Violation> ValidateChange(const EtcdBackup& before, const EtcdBackup& after) {
-  Check check;
-  const bool same = before.spec.cluster_ref == after.spec.cluster_ref &&
-                    before.spec.store_ref == after.spec.store_ref &&
-                    before.spec.deadline == after.spec.deadline &&
-                    before.spec.retries == after.spec.retries;
-  check.That(
-      same, "spec",
-      "a backup cannot be changed except for verify and deletionPolicy; create a new EtcdBackup");
-  check.That(!before.spec.copy_store_ref || before.spec.copy_store_ref == after.spec.copy_store_ref,
-             "spec", "copyStoreRef can be added, but not changed; create a new EtcdBackup");
-  return check.Take();
-}
-
 }  // namespace quorate::op::api

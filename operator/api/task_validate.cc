@@ -40,10 +40,4 @@ std::vector<Violation> Validate(const EtcdTask& task) {
   return check.Take();
 }
 
-std::vector<Violation> ValidateChange(const EtcdTask& before, const EtcdTask& after) {
-  Check check;
-  check.That(before.spec == after.spec, "spec", "a task cannot be changed; create a new EtcdTask");
-  return check.Take();
-}
-
 }  // namespace quorate::op::api

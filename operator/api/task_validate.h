@@ -13,8 +13,6 @@ namespace quorate::op::api {
 
 std::vector<Violation> Validate(const EtcdTask& task);
 
-std::vector<Violation> ValidateChange(const EtcdTask& before, const EtcdTask& after);
-
 // The JSON names of the operations that are set, such as "restart". A valid task has exactly one.
 std::vector<std::string> TaskTypeNames(const TaskSpec& spec);
 

@@ -1,9 +1,10 @@
-// Validate: the checks of the CRDs, made again by the operator.
+// Validate: the CRDs' checks of a single object, made again by the operator.
 //
 // An API server without CEL, or with an older CRD, may accept a spec that the operator would act on
 // wrongly. The checks of single fields are generated from crds/ (CheckSchema); only the rules
-// across fields and the rules about changes are written by hand. Each of their messages is also the
-// message of a rule in crds/, and the other way round; a test compares them.
+// across fields are written by hand. Each of their messages is also the message of a rule in crds/;
+// a test compares them. Only the API server can refuse an edit, because the operator does not see
+// the previous version of an object.
 //
 // Thread: pure functions.
 #pragma once
@@ -35,10 +36,9 @@ std::vector<Violation> Validate(const EtcdBackupStore& store);
 std::vector<Violation> Validate(const EtcdBackup& backup);
 std::vector<Violation> Validate(const EtcdBackupSchedule& schedule);
 
-// Transition rules: which changes between two versions of an object are refused.
+// The transition rules of an EtcdCluster, for changes that the API server does not see: those of
+// the defaults that it inherits from an EtcdFleet.
 std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdCluster& after);
-std::vector<Violation> ValidateChange(const EtcdMember& before, const EtcdMember& after);
-std::vector<Violation> ValidateChange(const EtcdBackup& before, const EtcdBackup& after);
 
 // "spec.a: message; spec.b: message"; "" when there are none.
 std::string Describe(const std::vector<Violation>& violations);

@@ -141,7 +141,7 @@ std::string VersionRollbackCommand(const View& view, const MemberView& updated) 
   const std::string& newest = view.desired().cluster.status.newest_version;
   const bool pinned_image = !spec.image.tag.empty() || !spec.image.digest.empty();
   if (previous.empty() || previous == spec.version || pinned_image) return "";
-  // api::ValidateChange rejects a downgrade below a minor version that a member has run.
+  // The CRD rejects a downgrade below a minor version that a member has run.
   if (!newest.empty() && IsOlderMinor(previous, newest)) return "";
   return Kubectl(view, "patch") + R"( --type=merge -p '{"spec":{"version":")" + previous +
          R"("}}')";

@@ -20,26 +20,21 @@ void Judge(const EtcdCluster& cluster) {
   (void)ImageOf(cluster.spec, "quorate");
   (void)QuotaBytesOf(cluster.spec);
 }
-void Judge(const EtcdMember& member) {
-  (void)ValidateChange(member, EtcdMember{});
-}
+void Judge(const EtcdMember& /*member*/) {}
 void Judge(const EtcdBackupStore& store) {
   (void)Describe(Validate(store));
 }
 void Judge(const EtcdBackup& backup) {
   (void)Describe(Validate(backup));
-  (void)ValidateChange(backup, EtcdBackup{});
 }
 void Judge(const EtcdBackupSchedule& schedule) {
   (void)Describe(Validate(schedule));
 }
 void Judge(const EtcdRole& role) {
   (void)Describe(Validate(role));
-  (void)ValidateChange(role, EtcdRole{});
 }
 void Judge(const EtcdUser& user) {
   (void)Describe(Validate(user));
-  (void)ValidateChange(user, EtcdUser{});
 }
 
 template <typename T>

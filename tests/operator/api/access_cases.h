@@ -53,12 +53,6 @@ inline void AppendAccessCases(std::vector<std::vector<Violation>>& out) {
   const AccessMistakes mistakes = MakeAccessMistakes();
   for (const EtcdRole& role : mistakes.roles) out.push_back(Validate(role));
   for (const EtcdUser& user : mistakes.users) out.push_back(Validate(user));
-  EtcdRole moved = RoleWith({.key = "k"});
-  moved.spec.cluster_ref.name = "b";
-  out.push_back(ValidateChange(RoleWith({.key = "k"}), moved));
-  EtcdUser renamed = UserWith();
-  renamed.spec.name = "other";
-  out.push_back(ValidateChange(UserWith(), renamed));
 }
 
 }  // namespace quorate::op::api

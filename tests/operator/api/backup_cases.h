@@ -29,10 +29,6 @@ inline void AppendBackupCases(std::vector<std::vector<Violation>>& out) {
   late.spec.deadline = std::chrono::hours(25);
   EtcdBackup long_name = GoodBackup();
   long_name.meta.name = std::string(58, 'a');
-  EtcdBackup moved = GoodBackup();
-  moved.spec.store_ref.name = "other";
-  EtcdBackup copied = GoodBackup();
-  copied.spec.copy_store_ref = LocalRef{"far"};
   EtcdBackup copied_to_same_store = GoodBackup();
   copied_to_same_store.spec.copy_store_ref = copied_to_same_store.spec.store_ref;
   EtcdBackupSchedule long_schedule = GoodSchedule();
@@ -44,8 +40,7 @@ inline void AppendBackupCases(std::vector<std::vector<Violation>>& out) {
   EtcdBackupSchedule late_schedule = GoodSchedule();
   late_schedule.spec.jitter = std::chrono::hours(25);
   out.insert(out.end(),
-             {Validate(late), Validate(long_name), ValidateChange(GoodBackup(), moved),
-              ValidateChange(copied, GoodBackup()), Validate(copied_to_same_store),
+             {Validate(late), Validate(long_name), Validate(copied_to_same_store),
               Validate(long_schedule), Validate(ages), Validate(both), Validate(late_schedule)});
 }
 

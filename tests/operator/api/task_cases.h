@@ -18,9 +18,6 @@ inline EtcdTask GoodTask() {
 }
 
 inline void AppendTaskCases(std::vector<std::vector<Violation>>& out) {
-  EtcdTask moved = GoodTask();
-  moved.spec.cluster_ref.name = "b";
-  out.push_back(ValidateChange(GoodTask(), moved));
   std::vector<EtcdTask> mistakes(5, GoodTask());
   mistakes[0].meta.name = std::string(58, 'a');
   mistakes[1].spec.defragment.emplace();
