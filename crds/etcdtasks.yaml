@@ -231,6 +231,7 @@ spec:
                   title: RecoverQuorumTask
                   type: object
                   description: >-
+                    Deprecated: approve the choice Recover in status.choices of the EtcdCluster.
                     Approves a quorum recovery: after a permanent loss of quorum, the cluster continues from the
                     surviving member. It is valid only while the status of the EtcdCluster asks for this approval and
                     reports what will be lost.
@@ -239,6 +240,7 @@ spec:
                   title: UndoRecoveryTask
                   type: object
                   description: >-
+                    Deprecated: approve the choice UndoRecovery in status.choices of the EtcdCluster.
                     Undoes the last quorum recovery: the cluster goes back to the members from before it, and discards
                     the writes made since. It is valid only while the condition RecoveryCanBeUndone of the EtcdCluster
                     offers it. The current volumes are kept.

@@ -258,35 +258,16 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
   const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
   const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
   // The newest state is the one that the cluster has, so nobody can expect that edit to restore it.
-  check.That(!is.restore || is.restore == was.restore || is.restore->newest.value_or(false) ||
-                 (!was.restore && !reached.restore_source.empty() &&
-                  SourceNameOf(*is.restore) == reached.restore_source),
-             "spec.bootstrap",
-             "bootstrap.restore cannot be added or changed once the cluster is formed; use an "
-             "EtcdRestore to restore this cluster from a backup");
+  check.That(
+      !is.restore || is.restore == was.restore || is.restore->newest.value_or(false) ||
+          ((!was.restore || was.restore->newest.value_or(false)) &&
+           !reached.restore_source.empty() && SourceNameOf(*is.restore) == reached.restore_source),
+      "spec.bootstrap",
+      "bootstrap.restore cannot be added or changed once the cluster is formed; use an "
+      "EtcdRestore to restore this cluster from a backup");
   check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",
              "bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new "
              "cluster instead");
-  return check.Take();
-}
-
-std::vector<Violation> ValidateChange(const EtcdMember& before, const EtcdMember& after) {
-  Check check;
-  const MemberSpec& a = before.spec;
-  const MemberSpec& b = after.spec;
-  const auto fixed = [&](bool same, std::string_view name) {
-    check.That(same, "spec." + std::string(name),
-               std::string(name) + " cannot be changed; members are managed by the operator");
-  };
-  fixed(a.cluster_name == b.cluster_name, "clusterName");
-  fixed(a.cluster_uid == b.cluster_uid, "clusterUID");
-  fixed(a.join_mode == b.join_mode, "joinMode");
-  fixed(a.reason == b.reason, "reason");
-  fixed(a.replaces == b.replaces, "replaces");
-  fixed(a.storage_size == b.storage_size, "storageSize");
-  fixed(a.storage_class_name == b.storage_class_name, "storageClassName");
-  check.That(!a.leave || a.leave == b.leave, "spec.leave",
-             "leave cannot be changed once it is set; members are managed by the operator");
   return check.Take();
 }
 

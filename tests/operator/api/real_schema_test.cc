@@ -121,6 +121,21 @@ TEST_F(RealSchemaTest, AnEarlierSpecIsAcceptedIfTheOperatorKeepsWhatItCannotUndo
   EXPECT_EQ(Change(name, {{"pod", {{"labels", {{"app.kubernetes.io/part-of", "shop"}}}}}}), "");
 }
 
+TEST_F(RealSchemaTest, ARollbackFromNewestToTheOriginalSourceIsAccepted) {
+  const auto source = [](const char* path, const Json& newest) {
+    return Json{
+        {"bootstrap",
+         {{"restore", {{"storeRef", {{"name", "s"}}}, {"path", path}, {"newest", newest}}}}}};
+  };
+  const Json original = source("db/a/latest", nullptr);
+  const std::string name = Formed(original, {{"reached", {{"restoreSource", "db/a/latest"}}}});
+  EXPECT_EQ(Change(name, source("db/a", true)), "");
+  EXPECT_THAT(Change(name, source("db/b/latest", nullptr)), HasSubstr("cannot be added"));
+  EXPECT_EQ(Change(name, original), "");
+  EXPECT_THAT(Change(name, {{"bootstrap", {{"restore", {{"revision", 7}}}}}}),
+              HasSubstr("cannot be added"));
+}
+
 TEST_F(RealSchemaTest, APrefixQuotaWithAMistypedUnitIsRefused) {
   const auto create = [](const Json& limit) {
     const Json prefix = {{"prefix", "/a/"}, {"limit", limit}};

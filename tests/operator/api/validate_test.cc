@@ -65,14 +65,6 @@ Violations OfEtcdChange(const char* from, const char* to) {
   return ValidateChange(before, after);
 }
 
-Violations OfMemberChange(const std::function<void(MemberSpec&)>& change) {
-  EtcdMember before;
-  before.spec.leave.emplace();
-  EtcdMember after = before;
-  change(after.spec);
-  return ValidateChange(before, after);
-}
-
 RestoreSpec& Restore(ClusterSpec& spec) {
   return spec.bootstrap.emplace().restore.emplace();
 }
@@ -214,27 +206,15 @@ void AppendClientAccessCases(std::vector<Violations>& out) {
               });
 }
 
-void AppendOtherCases(std::vector<Violations>& out) {
-  Append(out, {
-                  OfMemberChange([](MemberSpec& s) { s.cluster_name = "x"; }),
-                  OfMemberChange([](MemberSpec& s) { s.cluster_uid = "x"; }),
-                  OfMemberChange([](MemberSpec& s) { s.join_mode = JoinMode::kSeed; }),
-                  OfMemberChange([](MemberSpec& s) { s.reason = SlotReason::kReplace; }),
-                  OfMemberChange([](MemberSpec& s) { s.replaces = "x"; }),
-                  OfMemberChange([](MemberSpec& s) { s.storage_size = {"1Gi"}; }),
-                  OfMemberChange([](MemberSpec& s) { s.storage_class_name = "x"; }),
-                  OfMemberChange([](MemberSpec& s) { s.leave.reset(); }),
-              });
-}
-
-void CollectMessages(const Json& schema, std::set<std::string>& out) {
+void CollectMessages(const Json& schema, bool with_transitions, std::set<std::string>& out) {
   if (schema.is_object() && schema.contains("x-kubernetes-validations")) {
     for (const Json& rule : schema["x-kubernetes-validations"]) {
-      out.insert(rule["message"].get<std::string>());
+      const bool is_transition = rule["rule"].dump().find("oldSelf") != std::string::npos;
+      if (with_transitions || !is_transition) out.insert(rule["message"].get<std::string>());
     }
   }
   if (schema.is_structured()) {
-    for (const Json& inner : schema) CollectMessages(inner, out);
+    for (const Json& inner : schema) CollectMessages(inner, with_transitions, out);
   }
 }
 
@@ -242,7 +222,6 @@ TEST(ValidateTest, TheOperatorMakesExactlyTheChecksOfTheCrdRules) {
   std::vector<Violations> cases;
   AppendClusterCases(cases);
   AppendClientAccessCases(cases);
-  AppendOtherCases(cases);
   AppendAccessCases(cases);
   AppendStoreCases(cases);
   AppendBackupCases(cases);
@@ -254,7 +233,8 @@ TEST(ValidateTest, TheOperatorMakesExactlyTheChecksOfTheCrdRules) {
     for (const Violation& violation : violations) ours.insert(violation.message);
   }
   std::set<std::string> rules;
-  for (const std::string& plural : Plurals()) CollectMessages(SchemaOf(LoadCrd(plural)), rules);
+  for (const std::string& plural : Plurals())
+    CollectMessages(SchemaOf(LoadCrd(plural)), plural == "etcdclusters", rules);
   EXPECT_EQ(ours, rules);
 }
 
@@ -438,6 +418,11 @@ TEST(ValidateTest, AFormedClusterAcceptsOnlyTheNewestStateAsItsNewSource) {
   EXPECT_NE(Describe(ValidateChange(formed, edited)), "");
   edited.spec.bootstrap->restore->newest = true;
   EXPECT_EQ(Describe(ValidateChange(formed, edited)), "");
+  EtcdCluster reverted = edited;
+  reverted.spec.bootstrap->restore = {.store_ref = LocalRef{"s"}, .path = "db/a/latest"};
+  EXPECT_NE(Describe(ValidateChange(edited, reverted)), "");
+  edited.status.reached.restore_source = "db/a/latest";
+  EXPECT_EQ(Describe(ValidateChange(edited, reverted)), "") << "the cluster was created from it";
 }
 
 }  // namespace

@@ -39,7 +39,8 @@ spec:
           jsonPath: .status.verification.phase
         - name: Reason
           type: string
-          jsonPath: .status.verification.reason
+          # The API server shows the first of these that is set.
+          jsonPath: ".status['verification.reason','reason']"
         - name: Stored
           type: integer
           jsonPath: .status.storedBytes

@@ -71,6 +71,8 @@ spec:
           type: object
           description: >-
             An etcd cluster. The operator creates its members, keeps them healthy, scales them and updates them.
+            The annotations quorate.dev/recover, quorate.dev/undo-recovery and quorate.dev/update are deprecated; set
+            quorate.dev/approve to the ID of one of status.choices.
           required:
             - spec
           x-kubernetes-validations:
@@ -83,7 +85,9 @@ spec:
                 || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
                 || (has(self.spec.bootstrap.restore.newest) && self.spec.bootstrap.restore.newest)
-                || (!(has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore)) && has(oldSelf.status.reached)
+                || ((!(has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore))
+                || (has(oldSelf.spec.bootstrap.restore.newest) && oldSelf.spec.bootstrap.restore.newest))
+                && has(oldSelf.status.reached)
                 && has(oldSelf.status.reached.restoreSource) && oldSelf.status.reached.restoreSource
                 == (has(self.spec.bootstrap.restore.backupRef) ? self.spec.bootstrap.restore.backupRef.name
                 : has(self.spec.bootstrap.restore.path) ? self.spec.bootstrap.restore.path : ''))
@@ -767,7 +771,7 @@ spec:
                   description: >-
                     Labels and annotations for every object that the operator creates for this cluster, including PVCs,
                     Secrets and backup pods. A change restarts nothing. A key that the operator or another field sets
-                    keeps that value.
+                    keeps that value. Internal Secrets get only the annotations that admission requires.
                   properties:
                     labels:
                       type: object
@@ -1301,6 +1305,8 @@ spec:
                           description: >-
                             With storeRef, the path of the backup relative to the store's prefix. With newest, time or
                             revision, it can also be the directory that holds all backups of a cluster.
+                            Deprecated form: NAMESPACE/NAME/latest leaves out the archive; use NAMESPACE/NAME with
+                            newest: true.
                           maxLength: 512
                           minLength: 1
                         time:  # cpp: type=PreciseTime
@@ -1706,8 +1712,8 @@ spec:
                 paused:
                   type: boolean
                   description: >-
-                    Pauses all changes to this cluster, including repairs. The members keep running, and certificates
-                    are still renewed.
+                    Pauses all changes to the members, including repairs. They keep running. The operator still renews
+                    certificates, maintains the deletion protections, and keeps the cluster's history.
                   default: false
                 deletionProtection:
                   type: boolean
@@ -1874,13 +1880,15 @@ spec:
                         description: >-
                           Restore reads a backup store, Undo goes back to the volumes from before the last restore,
                           Recover continues from one member, UndoRecovery goes back to the members that a recovery left
-                          behind, and Update applies a change of the spec.
+                          behind, Update applies a change of the spec, and Adopt resumes on the PVCs of an earlier
+                          cluster.
                         enum:
                           - Restore
                           - Undo
                           - Recover
                           - UndoRecovery
                           - Update
+                          - Adopt
                       description:
                         type: string
                         description: What the plan changes.
@@ -1918,10 +1926,16 @@ spec:
                         format: int64
                         description: >-
                           How many revisions the plan discards, of those that a member or a backup store still knows.
-                          Unset if they cannot be counted.
+                          After a loss, this is a lower bound. Unset if the number is unknown.
                       undoable:
                         type: boolean
                         description: Whether the cluster can go back afterwards.
+                      side:
+                        type: string
+                        description: >-
+                          Set if two clusters have continued the same data, so that neither is the newest and there is
+                          no default choice. It is the folder of the one that this plan restores.
+                        maxLength: 1024
                 history:
                   type: object
                   description: >-
@@ -2185,7 +2199,7 @@ spec:
                       format: date-time
                       description: >-
                         The earliest time that the cluster can be restored to. A later period in which the archiver was
-                        down for more than 10 seconds can be restored only by revision; quoratectl backup moments lists
+                        down for more than 10 seconds can be restored only by revision; quoratectl backup ranges lists
                         those periods.
                     latestRecoverableTime:
                       type: string
@@ -2298,6 +2312,13 @@ spec:
                       type: string
                       description: The spec.image.digest of that version.
                       maxLength: 71
+                    images:
+                      type: object
+                      description: >-
+                        For each REPOSITORY:VERSION that members have run with the operator's tag or digest, that
+                        reference. New pods of the version use it, unless spec.image has a tag or digest.
+                      additionalProperties:
+                        type: string
                     restoreSource:
                       type: string
                       description: The path or the backup name in the spec.bootstrap.restore that created the cluster.
@@ -2358,7 +2379,7 @@ spec:
                     awaitedApproval:
                       type: string
                       description: >-
-                        While an update waits for approval, its ID in status.choices.
+                        Deprecated: read status.choices. The ID of the update that waits for approval.
                       maxLength: 64
                     expiredApproval:
                       type: string

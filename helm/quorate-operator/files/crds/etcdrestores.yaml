@@ -74,8 +74,8 @@ spec:
                   message: a restore needs exactly one of source and undo; remove one or add one
                 - rule: self.mode == 'InPlace' || !has(self.undo) || !self.undo
                   message: undo requires mode InPlace; the other modes need a source
-                - rule: (self.mode == 'Keys') == (has(self.keys) && size(self.keys) > 0)
-                  message: keys and mode Keys require each other; set both or neither
+                - rule: (self.mode == 'Keys' || self.mode == 'MissingKeys') == (has(self.keys) && size(self.keys) > 0)
+                  message: keys and mode Keys or MissingKeys require each other; set both or neither
               properties:
                 clusterRef:
                   title: LocalRef
@@ -94,12 +94,14 @@ spec:
                   type: string
                   description: >-
                     InPlace restores the cluster itself, which keeps its name and addresses. Inspect restores into a
-                    separate single-member cluster that is named after this object and deleted with it. Keys restores
-                    only the keys in spec.keys, while the cluster keeps serving.
+                    separate single-member cluster that is named after this object and deleted with it. MissingKeys
+                    brings back the deleted keys among spec.keys, and keeps later writes. Keys resets all of spec.keys,
+                    which overwrites or deletes later writes. With these two, the cluster keeps serving.
                   enum:
                     - InPlace
                     - Inspect
                     - Keys
+                    - MissingKeys
                   default: InPlace
                 source:
                   title: RestoreSpec
@@ -147,7 +149,8 @@ spec:
                       type: string
                       description: >-
                         With storeRef, the path of the backup relative to the store's prefix. With newest, time or
-                        revision, it can also be the directory that holds all backups of a cluster.
+                        revision, it can also be the directory that holds all backups of a cluster. Deprecated form:
+                        NAMESPACE/NAME/latest leaves out the archive; use NAMESPACE/NAME with newest: true.
                       maxLength: 512
                       minLength: 1
                     time:  # cpp: type=PreciseTime
@@ -185,9 +188,9 @@ spec:
                 keys:
                   type: array
                   description: >-
-                    With mode Keys, the keys to restore. A key with a lease belongs to a running application, so it is
-                    restored only if that lease is still alive. A key that has since been attached to another lease is
-                    left unchanged.
+                    With mode Keys or MissingKeys, the keys to restore. A key with a lease belongs to a running
+                    application, so it is restored only if that lease is still alive. A key that has since been attached
+                    to another lease is left unchanged.
                   maxItems: 64
                   x-kubernetes-list-type: atomic
                   items:
@@ -333,7 +336,8 @@ spec:
                   type: string
                   description: >-
                     To approve the plan, set the annotation quorate.dev/approve to this value. It changes when the plan
-                    changes, and a copy of this object has a different one.
+                    changes, and a copy of this object has a different one. Approving with the cluster's name is
+                    deprecated.
                   maxLength: 64
                 planIDRequired:
                   type: string
@@ -371,13 +375,15 @@ spec:
                         description: >-
                           Restore reads a backup store, Undo goes back to the volumes from before the last restore,
                           Recover continues from one member, UndoRecovery goes back to the members that a recovery left
-                          behind, and Update applies a change of the spec.
+                          behind, Update applies a change of the spec, and Adopt resumes on the PVCs of an earlier
+                          cluster.
                         enum:
                           - Restore
                           - Undo
                           - Recover
                           - UndoRecovery
                           - Update
+                          - Adopt
                       description:
                         type: string
                         description: What the plan changes.
@@ -415,10 +421,16 @@ spec:
                         format: int64
                         description: >-
                           How many revisions the plan discards, of those that a member or a backup store still knows.
-                          Unset if they cannot be counted.
+                          After a loss, this is a lower bound. Unset if the number is unknown.
                       undoable:
                         type: boolean
                         description: Whether the cluster can go back afterwards.
+                      side:
+                        type: string
+                        description: >-
+                          Set if two clusters have continued the same data, so that neither is the newest and there is
+                          no default choice. It is the folder of the one that this plan restores.
+                        maxLength: 1024
                 failedAttempts:
                   type: integer
                   format: int32
@@ -476,8 +488,8 @@ spec:
                   title: KeysStatus
                   type: object
                   description: >-
-                    With mode Keys, the changes that the restore makes. The counts are planned until the phase is
-                    Completed, and actual afterwards.
+                    With mode Keys or MissingKeys, the changes that the restore makes. The counts are planned until the
+                    phase is Completed, and actual afterwards.
                   properties:
                     plannedAt:
                       type: integer
@@ -518,7 +530,9 @@ spec:
                       default: 0
                     names:
                       type: array
-                      description: The first affected keys, each prefixed with + (created), ~ (changed) or - (deleted).
+                      description: >-
+                        The first affected keys, marked and ordered as ! (conflict), - (deleted), ~ (changed) and
+                        + (created). The counts include the keys that are not listed.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       items:
