@@ -97,9 +97,10 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
   std::vector<Backup> good;
   std::vector<Backup> failed;
   const std::optional<Time> served = LastDueTime(runs);
-  const model::LastRestore last_restore = model::HistoryOf(cluster).last_restore;
-  const std::optional<Time> recovered = model::HistoryOf(cluster).recovered_at;
-  const std::string timeline = model::CurrentTimelineId(cluster);
+  const model::History history = model::HistoryOf(cluster);
+  const model::LastRestore& last_restore = history.last_restore;
+  const std::optional<Time> recovered = history.recovered_at;
+  const std::string timeline = model::CurrentTimelineId(history);
   const auto eras = 2 * (std::ssize(last_restore.past) + 1);  // EraOf() is less than this
   for (const api::EtcdBackup& run : runs) {
     if (run.meta.deleted || !run.status.completion_time) continue;

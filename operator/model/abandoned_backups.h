@@ -1,17 +1,17 @@
-// AbandonedBackups: which backups hold a state that the cluster abandoned in an in-place restore.
+// AbandonedBackups: which backups hold writes that the cluster has discarded.
 //
-// A user restores a cluster in place because something went wrong. So the backups taken between the
-// restore point and the restore contain the mistake, and the newest of them was taken just before
-// the restore. They are kept, because the restore itself may have been a mistake, but they are not
-// what a user means by the latest backup. The backup that was restored, and older ones of the same
-// cluster, remain valid.
+// The backups taken between a restore point and the restore contain the mistake that the user
+// wanted to be rid of. They are kept, because the restore itself may have been a mistake, but they
+// are not what a user means by the latest backup.
 //
-// Only the last restore records its restore point. Nothing is known about clusters that earlier
-// restores replaced, so all their backups count as abandoned.
+// The history's timelines say how much of each earlier timeline the current one has inherited.
+// Where they do not, a backup is abandoned if a restore or an undo has replaced its etcd cluster.
 //
 // Thread: pure.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -32,10 +32,8 @@ class AbandonedBackups {
   bool Has(const api::EtcdBackup& backup) const;
 
  private:
-  LastRestore last_restore_;
-  std::string line_;  // ID of the cluster that the restore point belongs to, or empty
-  std::optional<api::PreciseTime> time_;  // of the restore point; nullopt if unknown
-  std::int64_t revision_ = 0;             // of the restore point; 0 if unknown
+  History history_;
+  std::map<std::string, std::int64_t> last_inherited_;  // a revision, by timeline ID
 };
 
 }  // namespace quorate::op::model

@@ -40,12 +40,20 @@ std::int64_t RevisionBumpOf(const LastRestore& last_restore) {
 }
 
 std::string RecordedClusterId(const api::EtcdCluster& cluster) {
-  const LastRestore last_restore = HistoryOf(cluster).last_restore;
+  return RecordedClusterId(cluster, HistoryOf(cluster));
+}
+
+std::string RecordedClusterId(const api::EtcdCluster& cluster, const History& history) {
+  const LastRestore& last_restore = history.last_restore;
   const auto found = cluster.meta.annotations.find(std::string(api::kAnnotationClusterId));
   const bool latched = found != cluster.meta.annotations.end() && !found->second.empty();
   if (latched && !IsPast(last_restore, found->second)) return found->second;
   const std::string& in_status = cluster.status.cluster_id;
   return IsPast(last_restore, in_status) ? "" : in_status;
+}
+
+std::int32_t VoterCountOf(const api::EtcdCluster& cluster) {
+  return cluster.status.voters > 0 ? cluster.status.voters : cluster.spec.replicas;
 }
 
 std::optional<std::string> ObstacleToUndo(const LastRestore& last_restore, std::int64_t volumes) {
@@ -114,7 +122,7 @@ Result<AnnotationChanges> BeginRestore(const api::EtcdCluster& cluster, const st
   }
   if (!ended.empty()) {
     after.past.push_back(ended);
-    after.past_voters = cluster.status.voters;
+    after.past_voters = VoterCountOf(cluster);
   }
   history.timelines = TimelinesOf(cluster);  // without that of a restore that never served
   StartTimeline(history, cluster.meta.uid,

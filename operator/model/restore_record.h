@@ -39,6 +39,10 @@ std::int64_t RevisionBumpOf(const LastRestore& last_restore);
 // Returns the ID (hex) of the most recently bootstrapped cluster, from the annotation or the
 // status; "" if there is none.
 std::string RecordedClusterId(const api::EtcdCluster& cluster);
+std::string RecordedClusterId(const api::EtcdCluster& cluster, const History& history);
+
+// The number of voters. An adopted cluster that never had a quorum has none in its status.
+std::int32_t VoterCountOf(const api::EtcdCluster& cluster);
 
 // Why the last restore cannot be undone, given the number of usable volumes of the cluster that it
 // replaced; nullopt: it can.

@@ -19,18 +19,30 @@ std::string NewestId(const std::vector<Timeline>& timelines) {
 }  // namespace
 
 std::vector<Timeline> TimelinesOf(const api::EtcdCluster& cluster) {
-  History history = HistoryOf(cluster);
-  const bool is_restoring = history.last_restore.source && RecordedClusterId(cluster).empty();
-  if (is_restoring && !history.timelines.empty()) history.timelines.pop_back();
-  return std::move(history.timelines);
+  return TimelinesOf(cluster, HistoryOf(cluster));
+}
+
+std::vector<Timeline> TimelinesOf(const api::EtcdCluster& cluster, const History& history) {
+  std::vector<Timeline> timelines = history.timelines;
+  const bool is_restoring =
+      history.last_restore.source && RecordedClusterId(cluster, history).empty();
+  if (is_restoring && !timelines.empty()) timelines.pop_back();
+  return timelines;
 }
 
 std::string CurrentTimelineId(const api::EtcdCluster& cluster) {
-  return NewestId(HistoryOf(cluster).timelines);
+  return CurrentTimelineId(HistoryOf(cluster));
+}
+
+std::string CurrentTimelineId(const History& history) {
+  return NewestId(history.timelines);
 }
 
 std::optional<api::Time> BranchTimeOf(const api::EtcdCluster& cluster) {
-  const History history = HistoryOf(cluster);
+  return BranchTimeOf(HistoryOf(cluster));
+}
+
+std::optional<api::Time> BranchTimeOf(const History& history) {
   return history.timelines.empty() ? history.recovered_at
                                    : api::ParseTime(history.timelines.back().start);
 }

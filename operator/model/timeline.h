@@ -35,6 +35,11 @@ std::string CurrentTimelineId(const api::EtcdCluster& cluster);
 // before timelines restored it.
 std::optional<api::Time> BranchTimeOf(const api::EtcdCluster& cluster);
 
+// The same for a caller that has parsed the cluster's history.
+std::vector<Timeline> TimelinesOf(const api::EtcdCluster& cluster, const History& history);
+std::string CurrentTimelineId(const History& history);
+std::optional<api::Time> BranchTimeOf(const History& history);
+
 // Appends `next`, with its ID, parent and start. `uid` is the cluster's.
 void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now);
 // Appends nothing if this recovery has its timeline already: the survivor may need several pods.

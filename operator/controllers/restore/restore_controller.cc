@@ -24,6 +24,7 @@
 #include "operator/controllers/phases.h"
 #include "operator/controllers/read_object.h"
 #include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_keys.h"
 #include "operator/controllers/restore/restore_pod.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/kube/resource.h"
@@ -39,7 +40,7 @@ using kube::ObjectRef;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-// No watch reports the progress of a backup, or the creation of a cluster that is still missing.
+// For what no watch reports: deadlines, the cluster's revision, and a source that becomes usable.
 constexpr std::chrono::seconds kPollInterval{5};
 
 // On the objects that an EtcdRestore creates: its UID.
@@ -136,15 +137,14 @@ api::EtcdCluster MakeInspectionCluster(const api::EtcdRestore& restore,
 }  // namespace
 
 RestoreController::RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                                     runtime::EventRecorder& events, std::string default_repository,
+                                     runtime::EventRecorder& events, model::OperatorImage image,
                                      api::UserIds default_ids, const MemberAccess* members)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
-      default_repository_(std::move(default_repository)),
       members_(members),
-      jobs_(live, cached, events, default_repository_, default_ids),
+      jobs_(live, cached, events, std::move(image), default_ids),
       volumes_(live, cached, clock, events) {}
 
 Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
@@ -218,7 +218,8 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
     api::KeepReachedVersion(*input.cluster);
     input.cluster = model::WithoutUnapprovedUpdate(*std::move(input.cluster));
   }
-  input.source = TRY(FindSource(restore, input.cluster));
+  LoadHistory(input);
+  input.source = TRY(FindSource(input));
   if (restore.spec.mode == api::RestoreMode::kInspect) {
     input.inspection = TRY(
         FindOurs<api::EtcdCluster>(live_, resources::kEtcdClusters, restore.meta.name, restore));
@@ -226,12 +227,12 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
   }
   const bool is_tested =
       restore.spec.source && restore.status.phase != api::RestorePhase::kRestoring;
-  if (is_tested || restore.spec.mode == api::RestoreMode::kKeys) {
+  if (is_tested || api::RestoresKeys(restore.spec)) {
     const backup::Job job = TRY(jobs_.Find(restore.meta, RestorePodName(restore)));
     input.job = job.state;
     input.job_approval = kube::Annotation(job.pod, api::kAnnotationApprove);
   }
-  if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, *input.cluster));
+  if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, input.history));
   if (input.cluster && restore.spec.mode == api::RestoreMode::kInPlace) {
     input.volumes = TRY(CountUsableVolumes(live_, cached_, *input.cluster));
     if (restore.status.phase != api::RestorePhase::kRestoring)
@@ -242,11 +243,11 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
   return input;
 }
 
-Result<SourceInfo> RestoreController::FindSource(const api::EtcdRestore& restore,
-                                                 const std::optional<api::EtcdCluster>& cluster) {
+Result<SourceInfo> RestoreController::FindSource(const RestoreInput& input) {
+  const api::EtcdRestore& restore = input.restore;
   SourceInfo source;
   std::optional<api::RestoreSpec> spec = restore.spec.source;
-  if (!spec && cluster) spec = model::HistoryOf(*cluster).last_restore.source;
+  if (!spec) spec = input.history.last_restore.source;
   if (!spec) return source;
   const std::string& ns = restore.meta.namespace_name;
   const plan::RestoreSource found = TRY(observe::FindRestoreSource(*spec, ns, cached_));
@@ -270,16 +271,16 @@ Result<SourceInfo> RestoreController::FindSource(const api::EtcdRestore& restore
   const auto& verification = backup.status.verification;
   if (verification && backup_plan::PassedTestRestore(backup))
     source.content_hash = verification->content_hash;
-  source.foreign = cluster && !api::HadUid(*cluster, backup.status.cluster_uid);
+  source.foreign = input.cluster && !api::HadUid(*input.cluster, backup.status.cluster_uid);
   return source;
 }
 
 Result<std::string> RestoreController::FindBlocker(const api::EtcdRestore& restore,
-                                                   const api::EtcdCluster& cluster) {
+                                                   const model::History& history) {
   for (const kube::ObjectPtr& object :
        TRY(live_.List(resources::kEtcdRestores, restore.meta.namespace_name, ""))) {
     const auto other = api::FromJson<api::EtcdRestore>(*object);
-    if (other.ok() && HasPrecedence(*other, restore, cluster)) return other->meta.name;
+    if (other.ok() && HasPrecedence(*other, restore, history)) return other->meta.name;
   }
   return std::string();
 }
@@ -306,8 +307,8 @@ Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& 
 Result<backup::Job> RestoreController::StartJob(const RestoreInput& input) {
   backup::JobSpec job =
       jobs_.MakeSpec(api::ToJson(input.restore), RestorePodName(input.restore), &*input.cluster);
-  job.image =
-      model::RestoreImageOf(input.cluster->spec, *input.restore.spec.source, default_repository_);
+  job.image = jobs_.RestoreImage(*input.cluster, *input.restore.spec.source);
+  if (NeedsOperatorsImage(input)) job.image = jobs_.OperatorsImage(*input.cluster);
   AddRestoreStep(input, job);
   TRY(OfferCopy(input, job));
   return jobs_.Start(job, input.source.store);

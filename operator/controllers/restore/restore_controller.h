@@ -25,10 +25,10 @@ namespace quorate::op::controllers::restore {
 
 class RestoreController : public runtime::Reconciler {
  public:
-  // `default_repository` and `default_ids` apply to its pods unless the cluster sets its own.
+  // `image` and `default_ids` apply to its pods unless the cluster sets its own.
   // Without `members`, a plan cannot count the revisions that it discards.
   RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                    runtime::EventRecorder& events, std::string default_repository = {},
+                    runtime::EventRecorder& events, model::OperatorImage image = {},
                     api::UserIds default_ids = api::UserIds::kFixed,
                     const MemberAccess* members = nullptr);
 
@@ -37,9 +37,8 @@ class RestoreController : public runtime::Reconciler {
  private:
   Result<runtime::Requeue> ReconcileFinished(const api::EtcdRestore& restore);
   Result<RestoreInput> Observe(const api::EtcdRestore& restore);
-  Result<SourceInfo> FindSource(const api::EtcdRestore& restore,
-                                const std::optional<api::EtcdCluster>& cluster);
-  Result<std::string> FindBlocker(const api::EtcdRestore& restore, const api::EtcdCluster& cluster);
+  Result<SourceInfo> FindSource(const RestoreInput& input);
+  Result<std::string> FindBlocker(const api::EtcdRestore& restore, const model::History& history);
   Status Act(const RestoreInput& input, const RestoreDecision& decision);
   Result<backup::Job> StartJob(const RestoreInput& input);
   Status OfferCopy(const RestoreInput& input, backup::JobSpec& job);
@@ -53,7 +52,6 @@ class RestoreController : public runtime::Reconciler {
   kube::Reader& cached_;
   io::Clock& clock_;
   runtime::EventRecorder& events_;
-  const std::string default_repository_;
   const MemberAccess* const members_;
   backup::JobRunner jobs_;
   KeptVolumes volumes_;

@@ -22,6 +22,7 @@
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_restore.h"
 #include "operator/backup_plan/job.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers::restore {
 
@@ -53,7 +54,12 @@ struct RestoreInput {
   std::map<std::string, std::int64_t> volumes{};
   std::optional<std::int64_t> live_revision{};  // nullopt: the cluster does not respond
   api::Time now;
+  model::History history{};              // of the cluster
+  std::optional<Error> history_error{};  // why that cannot be read
 };
+
+// Parses the history of input.cluster, if that exists, into `input`.
+void LoadHistory(RestoreInput& input);
 
 enum class RestoreAction {
   kNone,
@@ -74,6 +80,6 @@ RestoreDecision DecideRestore(const RestoreInput& input);
 
 // Whether `other` has started on the same cluster, so that `restore` has to wait for it.
 bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
-                   const api::EtcdCluster& cluster);
+                   const model::History& history);
 std::string SafetyBackupName(const api::EtcdRestore& restore);
 }  // namespace quorate::op::controllers::restore

@@ -159,7 +159,7 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
 
 bool SkipsSafetyBackup(const RestoreInput& input) {
   return input.restore.spec.safety_backup.policy == api::SafetyBackup::kSkip ||
-         model::RecordedClusterId(*input.cluster).empty() ||
+         model::RecordedClusterId(*input.cluster, input.history).empty() ||
          (input.restore.spec.mode == api::RestoreMode::kInPlace && OutageOf(input));
 }
 

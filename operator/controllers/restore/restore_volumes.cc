@@ -145,13 +145,13 @@ Status KeptVolumes::WriteCondition(const api::EtcdRestore& restore, bool kept,
 
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups) {
-  if (!model::IsDone(model::HistoryOf(cluster).last_restore, restore.meta.uid)) {
+  const model::History history = model::HistoryOf(cluster);
+  if (!model::IsDone(history.last_restore, restore.meta.uid)) {
     return "you delete them, because the cluster has no record of this restore";
   }
-  if (const auto order = model::HistoryOf(cluster).order)
-    return "EtcdRestore " + order->name + " has finished";
+  if (const auto& order = history.order) return "EtcdRestore " + order->name + " has finished";
   if (!IsServing(cluster)) return "EtcdCluster " + cluster.meta.name + " is serving";
-  const std::string id = model::RecordedClusterId(cluster);
+  const std::string id = model::RecordedClusterId(cluster, history);
   const bool verified = std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
     return !backup.meta.deleted && backup.status.phase == api::BackupPhase::kCompleted &&
            backup.status.cluster_uid == cluster.meta.uid && backup.status.cluster_id == id &&

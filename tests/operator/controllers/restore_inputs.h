@@ -10,6 +10,7 @@ namespace quorate::op::controllers {
 
 inline void IssueOrder(restore::RestoreInput& input, const std::string& uid) {
   model::Order(*input.cluster, {uid, "of-" + uid, input.restore.spec.source, /*revision=*/90});
+  restore::LoadHistory(input);
 }
 
 inline void ExecuteOrder(restore::RestoreInput& input, const std::string& uid) {
@@ -17,6 +18,7 @@ inline void ExecuteOrder(restore::RestoreInput& input, const std::string& uid) {
   const auto changes = model::BeginRestore(*input.cluster, uid, input.now);
   ASSERT_TRUE(changes.ok());
   model::Apply(*input.cluster, *changes);
+  restore::LoadHistory(input);
 }
 
 inline void Serve(api::EtcdCluster& cluster, const std::string& id) {
