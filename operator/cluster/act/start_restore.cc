@@ -3,6 +3,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/steps.h"
 #include "operator/kube/resource.h"
+#include "operator/model/approval.h"
 
 namespace quorate::op::act {
 
@@ -10,14 +11,16 @@ namespace quorate::op::act {
 // is nothing left for a safety backup. Like every EtcdRestore, it is kept as a record.
 Status Do(const Context& context, const plan::StartRestore& step) {
   kube::Json restore = context.MakeLabelled(kube::resources::kEtcdRestores, step.restore);
-  restore["metadata"]["annotations"] = {
-      {std::string(api::kAnnotationApprove), context.desired.name()}};
   api::EtcdRestore wanted;
+  wanted.meta.name = step.restore;
+  wanted.meta.labels = kube::TextMap(restore, "/metadata/labels");
   wanted.spec.cluster_ref.name = context.desired.name();
   wanted.spec.source = step.source;
   wanted.spec.undo = !step.source;
   wanted.spec.safety_backup.policy = api::SafetyBackup::kSkip;
   restore["spec"] = api::ToJson(wanted)["spec"];
+  restore["metadata"]["annotations"] = {
+      {std::string(api::kAnnotationApprove), model::RequestIdOf(wanted)}};
   if (step.skips_test) {
     restore["metadata"]["annotations"][std::string(api::kAnnotationTotalLoss)] =
         context.desired.uid();

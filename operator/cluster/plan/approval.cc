@@ -7,23 +7,18 @@
 #include "operator/api/names.h"
 #include "operator/api/truncated_name.h"
 #include "operator/cluster/plan/undo.h"
+#include "operator/model/approval.h"
 
 namespace quorate::op::plan {
 namespace {
 
-constexpr std::string_view kPlanIdPrefix = "plan-";
 constexpr std::array kPlanApprovals = {api::kAnnotationApprove, api::kAnnotationRecover,
                                        api::kAnnotationUndoRecovery};
-
-std::string ApprovalIn(const Desired& desired, std::string_view annotation) {
-  const api::Labels& annotations = desired.cluster.meta.annotations;
-  const auto found = annotations.find(std::string(annotation));
-  return found == annotations.end() ? "" : found->second;
-}
+constexpr auto kOlderPlanApprovals = std::span(kPlanApprovals).subspan<1>();
 
 // "latest" or the name of an EtcdBackup.
 std::optional<std::string> NamedBackup(const View& view) {
-  std::string name = ApprovalIn(view.desired(), api::kAnnotationRecover);
+  std::string name = model::ApprovalValue(view.desired().cluster.meta, api::kAnnotationRecover);
   if (name != "latest" && std::ranges::count(view.observed().loss.backups, name) == 0)
     return std::nullopt;
   return name;
@@ -62,42 +57,32 @@ std::string PlanIdOf(const View& view, const api::Choice& choice) {
       std::to_string(choice.revision),
       std::to_string(choice.discarded_revisions.value_or(-1)),
       std::to_string(failures)};
-  return std::string(kPlanIdPrefix) + api::ShortHash(strings::Join(terms, " "));
+  return model::MakePlanId(strings::Join(terms, " "));
 }
 
 bool IsApproved(const View& view, const std::string& id) {
-  return std::ranges::any_of(kPlanApprovals, [&](std::string_view annotation) {
-    return ApprovalIn(view.desired(), annotation) == id;
-  });
+  const model::Approval approval{.id = id, .older_annotations = kOlderPlanApprovals};
+  return approval.IsGiven(view.desired().cluster.meta);
 }
 
 std::string ApprovalHint(const View& view, const std::string& id) {
-  return "kubectl quorate -n " + view.desired().ns() + " approve " + view.desired().name() +
-         ", or annotate it with " + std::string(api::kAnnotationApprove) + "=" + id;
-}
-
-std::vector<std::string> UpdateApprovals(const Desired& desired) {
-  std::vector<std::string> values;
-  for (const std::string_view annotation : {api::kAnnotationApprove, api::kAnnotationUpdate}) {
-    if (std::string value = ApprovalIn(desired, annotation); !value.empty())
-      values.push_back(std::move(value));
-  }
-  return values;
+  return model::Approval{.id = id}.Hint(view.desired().cluster.meta);
 }
 
 std::optional<std::string> UnboundApproval(const View& view, api::ChoiceAction action) {
   const std::string_view annotation = action == api::ChoiceAction::kRecover
                                           ? api::kAnnotationRecover
                                           : api::kAnnotationUndoRecovery;
-  if (ApprovalIn(view.desired(), annotation) != view.desired().uid()) return std::nullopt;
+  if (model::ApprovalValue(view.desired().cluster.meta, annotation) != view.desired().uid())
+    return std::nullopt;
   return std::string(annotation);
 }
 
 std::vector<std::string> ApprovedRestoreNames(const View& view) {
   std::vector<std::string> names;
   for (const std::string_view annotation : kPlanApprovals) {
-    const std::string id = ApprovalIn(view.desired(), annotation);
-    if (id.starts_with(kPlanIdPrefix)) names.push_back(RestoreNameForPlan(view, id));
+    const std::string id = model::ApprovalValue(view.desired().cluster.meta, annotation);
+    if (model::IsPlanId(id)) names.push_back(RestoreNameForPlan(view, id));
   }
   if (const auto backup = NamedBackup(view)) names.push_back(RestoreNameForBackup(view, *backup));
   return names;
@@ -131,9 +116,9 @@ std::optional<StartRestore> ApprovedRestore(const View& view,
 
 std::optional<std::string> OutdatedApproval(const View& view) {
   for (const std::string_view annotation : kPlanApprovals) {
-    const std::string value = ApprovalIn(view.desired(), annotation);
+    const std::string value = model::ApprovalValue(view.desired().cluster.meta, annotation);
     const bool is_for_loss =
-        annotation == api::kAnnotationRecover ? !value.empty() : value.starts_with(kPlanIdPrefix);
+        annotation == api::kAnnotationRecover ? !value.empty() : model::IsPlanId(value);
     if (!is_for_loss) continue;
     const auto undo = UndoRecoveryChoice(view);
     if (!undo || undo->id != value) return std::string(annotation);

@@ -1,13 +1,11 @@
-// Approval: which of a cluster's plans (choices.h) the user has approved.
+// IsApproved: which of a cluster's plans (choices.h) the user has approved.
 //
-// The annotation quorate.dev/approve names a plan by its ID. The ID covers what the user agrees to,
-// so the approval lapses when the plan changes. This file is also the adapter for the older forms:
+// This file supplies the terms of their IDs (operator/model/approval.h), and adapts the older
+// forms:
 //
-//   quorate.dev/update=ID            the same as quorate.dev/approve
-//   quorate.dev/recover=UID          the value is replaced with the ID of the first plan that it
-//   meets quorate.dev/undo-recovery=UID    the same quorate.dev/recover=latest       the first
-//   restore that is offered, once quorate.dev/recover=BACKUP       that EtcdBackup and the archive
-//   that continues it, once
+// - quorate.dev/recover=UID and quorate.dev/undo-recovery=UID get the ID of the first such plan.
+// - quorate.dev/recover=latest approves the first restore that is offered, once.
+// - quorate.dev/recover=BACKUP approves that EtcdBackup and the archive that continues it, once.
 //
 // Thread: pure.
 #pragma once
@@ -26,9 +24,6 @@ std::string PlanIdOf(const View& view, const api::Choice& choice);
 bool IsApproved(const View& view, const std::string& id);
 // How to approve the plan. The text ends with its ID.
 std::string ApprovalHint(const View& view, const std::string& id);
-
-// The values that may name an update (update_approval.h).
-std::vector<std::string> UpdateApprovals(const Desired& desired);
 
 // The annotation in which the cluster's UID approves whichever plan of this kind comes first.
 std::optional<std::string> UnboundApproval(const View& view, api::ChoiceAction action);

@@ -1,20 +1,22 @@
 #include "operator/cluster/plan/update_approval.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "operator/api/names.h"
-#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/update.h"
+#include "operator/model/approval.h"
 #include "operator/model/served_spec.h"
 
 namespace quorate::op::plan {
 namespace {
 
 constexpr std::size_t kUpdateIdDigits = 10;
+constexpr std::array kOlderUpdateApprovals = {api::kAnnotationUpdate};
 
 std::string DigestId(const std::string& text) {
   return ToHex(Sha256::Of(text)).substr(0, kUpdateIdDigits);
@@ -33,21 +35,27 @@ bool IsExpired(const Desired& desired, const std::string& id) {
   return desired.cluster.status.update.expired_approval.find(id) != std::string::npos;
 }
 
-// Each of the two annotations can hold an expired ID, so an update has three.
-bool ApprovesUpdate(const Desired& desired, const std::string& value, UpdateScope scope) {
-  const std::string id = FirstId(desired, scope);
-  if (value == id || value == DigestId(id) || value == DigestId(DigestId(id)))
-    return !IsExpired(desired, value);
-  return scope == UpdateScope::kPods && ApprovesUpdate(desired, value, UpdateScope::kVolumes);
+// Each annotation can hold one expired ID, so an update has one ID more than there are annotations.
+model::Approval ApprovalOfUpdate(const Desired& desired, UpdateScope scope) {
+  model::Approval approval{.older_annotations = kOlderUpdateApprovals};
+  const auto add_ids = [&](UpdateScope of) {
+    const std::string first = FirstId(desired, of);
+    const std::string second = DigestId(first);
+    for (const std::string& id : {first, second, DigestId(second)}) {
+      if (!IsExpired(desired, id)) approval.aliases.push_back(id);
+    }
+  };
+  add_ids(scope);
+  if (scope == UpdateScope::kPods) add_ids(UpdateScope::kVolumes);
+  if (!approval.aliases.empty()) approval.id = approval.aliases.front();
+  return approval;
 }
 
 }  // namespace
 
 bool IsUpdateApproved(const Desired& desired, UpdateScope scope) {
   return desired.spec().update.policy == api::Automation::kAuto ||
-         std::ranges::any_of(UpdateApprovals(desired), [&](const std::string& value) {
-           return ApprovesUpdate(desired, value, scope);
-         });
+         ApprovalOfUpdate(desired, scope).IsGiven(desired.cluster.meta);
 }
 
 bool HasUnapprovedUpdate(const Desired& desired) {
@@ -61,9 +69,7 @@ std::string UpdateApprovalId(const View& view) {
     return NeededVolumeChange(view, member) == VolumeChange::kNewVolume ||
            NeedsNewPod(view, member);
   });
-  std::string id = FirstId(view.desired(), volumes ? UpdateScope::kVolumes : UpdateScope::kPods);
-  while (IsExpired(view.desired(), id)) id = DigestId(id);
-  return id;
+  return ApprovalOfUpdate(view.desired(), volumes ? UpdateScope::kVolumes : UpdateScope::kPods).id;
 }
 
 std::optional<api::Choice> UpdateChoice(const View& view) {
@@ -86,8 +92,10 @@ std::optional<api::Choice> UpdateChoice(const View& view) {
 
 std::string NextExpiredApproval(const View& view) {
   std::string expired;
-  for (const std::string& value : UpdateApprovals(view.desired())) {
-    if (value.size() > kUpdateIdDigits || ApprovesUpdate(view.desired(), value, UpdateScope::kPods))
+  for (const std::string& value :
+       model::ApprovalValues(view.desired().cluster.meta, kOlderUpdateApprovals)) {
+    if (value.size() > kUpdateIdDigits ||
+        ApprovalOfUpdate(view.desired(), UpdateScope::kPods).Accepts(value))
       continue;
     expired += (expired.empty() ? "" : ",") + value;
   }

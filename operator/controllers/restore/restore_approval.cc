@@ -6,11 +6,11 @@
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
-#include "operator/controllers/approval.h"
 #include "operator/controllers/restore/restore_plan.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/controllers/restore/test_restore.h"
 #include "operator/kube/object.h"
+#include "operator/model/approval.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
@@ -33,10 +33,12 @@ std::string StartedBefore(const std::string& time) {
 }
 
 // Restores of earlier releases, and those from a read-only store, have left no receipt.
-bool CameWithBootstrappedCluster(const api::EtcdRestore& restore, const api::EtcdCluster& cluster) {
+bool CameWithBootstrappedCluster(const RestoreInput& input) {
+  const api::EtcdRestore& restore = input.restore;
+  const api::EtcdCluster& cluster = *input.cluster;
   const auto& bootstrap = cluster.spec.bootstrap;
-  const bool is_new = model::RecordedClusterId(cluster).empty() &&
-                      model::HistoryOf(cluster).last_restore.restores.empty();
+  const bool is_new = model::RecordedClusterId(cluster, input.history).empty() &&
+                      input.history.last_restore.restores.empty();
   return is_new && bootstrap && bootstrap->restore && restore.meta.created &&
          cluster.meta.created && *restore.meta.created <= *cluster.meta.created + kAppliedTogether;
 }
@@ -45,7 +47,7 @@ bool CameWithBootstrappedCluster(const api::EtcdRestore& restore, const api::Etc
 std::string PlanIdOf(const RestoreInput& input, const api::Choice& plan) {
   const api::EtcdRestoreStatus& status = input.restore.status;
   Json terms = Json::array({input.restore.meta.uid, input.cluster->meta.uid,
-                            model::CurrentTimelineId(*input.cluster), SourcePathOf(input),
+                            model::CurrentTimelineId(input.history), SourcePathOf(input),
                             status.to_revision, status.content_hash, IsUntested(status),
                             status.keys ? status.keys->planned_at : 0});
   if (input.restore.spec.mode == api::RestoreMode::kInPlace) {
@@ -53,7 +55,18 @@ std::string PlanIdOf(const RestoreInput& input, const api::Choice& plan) {
     if (OutageOf(input)) terms.push_back("no quorum");
   }
   if (!status.lapsed_approval.empty()) terms.push_back(status.lapsed_approval);
-  return "plan-" + api::ShortHash(DumpJson(terms));
+  return model::MakePlanId(DumpJson(terms));
+}
+
+std::vector<std::string> AdvanceApprovals(const api::EtcdRestore& restore) {
+  return {model::RequestIdOf(restore), restore.spec.cluster_ref.name};
+}
+
+model::Approval ApprovalOfPlan(const api::EtcdRestore& restore) {
+  model::Approval approval{.id = restore.status.plan_id};
+  if (restore.status.plan_id_required.empty() && !IsUntested(restore.status))
+    approval.aliases = AdvanceApprovals(restore);
+  return approval;
 }
 
 // Why the approval that the restore has does not count.
@@ -61,7 +74,7 @@ std::string WhyApprovalIsInvalid(const api::EtcdRestore& restore) {
   const std::string value = ApprovalOf(restore);
   const std::string lead = std::string(api::kAnnotationApprove) + "=" +
                            value.substr(0, kQuotedApprovalBytesMax) + " does not approve this plan";
-  if (value != restore.spec.cluster_ref.name) {
+  if (std::ranges::count(AdvanceApprovals(restore), value) == 0) {
     return lead + ": it is neither the current status.planID nor the name of the cluster";
   }
   const std::string& required = restore.status.plan_id_required;
@@ -71,15 +84,11 @@ std::string WhyApprovalIsInvalid(const api::EtcdRestore& restore) {
 }  // namespace
 
 std::string ApprovalOf(const api::EtcdRestore& restore) {
-  const auto found = restore.meta.annotations.find(std::string(api::kAnnotationApprove));
-  return found == restore.meta.annotations.end() ? "" : found->second;
+  return model::ApprovalValue(restore.meta);
 }
 
 bool IsApproved(const api::EtcdRestore& restore) {
-  const api::EtcdRestoreStatus& status = restore.status;
-  if (!status.plan_id.empty() && ApprovalOf(restore) == status.plan_id) return true;
-  return controllers::IsApproved(restore.meta, restore.spec.cluster_ref.name) &&
-         status.plan_id_required.empty() && !IsUntested(status);
+  return ApprovalOfPlan(restore).IsGiven(restore.meta);
 }
 
 std::optional<RestoreDecision> SubmitPlan(RestoreInput& input, api::Choice plan) {
@@ -95,8 +104,8 @@ std::optional<RestoreDecision> SubmitPlan(RestoreInput& input, api::Choice plan)
   status.plan = plan.description;
   if (IsApproved(restore)) {
     // A plan that waits for another restore, or for a new cluster, is not final yet.
-    const bool is_final =
-        input.blocked_by.empty() && !model::RecordedClusterId(*input.cluster).empty();
+    const bool is_final = input.blocked_by.empty() &&
+                          !model::RecordedClusterId(*input.cluster, input.history).empty();
     if (is_final && ApprovalOf(restore) != plan.id) status.approved_plan_id = plan.id;
     return std::nullopt;
   }
@@ -105,7 +114,7 @@ std::optional<RestoreDecision> SubmitPlan(RestoreInput& input, api::Choice plan)
     text += " before " + api::FormatTime(std::chrono::floor<std::chrono::seconds>(
                              *restore.meta.created + restore.spec.approve_within));
   }
-  text += ": " + ApprovalCommand("etcdrestore", restore.meta, plan.id);
+  text += ": " + ApprovalOfPlan(restore).Hint(restore.meta, "etcdrestore");
   const bool is_invalid = !ApprovalOf(restore).empty();
   RestoreDecision wait = SetPhase(input, api::RestorePhase::kAwaitingApproval,
                                   is_invalid ? WhyApprovalIsInvalid(restore) + "; " + text : text,
@@ -128,21 +137,20 @@ RestoreDecision Block(const RestoreInput& input, const std::string& obstacle) {
 
 std::string WhyPlanIdIsRequired(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
-  const api::EtcdCluster& cluster = *input.cluster;
   if (!restore.status.plan_id_required.empty()) return restore.status.plan_id_required;
   const std::string key = RestoreKeyOf(restore);
-  for (const model::StartedRestore& started : model::HistoryOf(cluster).started) {
+  for (const model::StartedRestore& started : input.history.started) {
     if (started.key == key && started.uid != restore.meta.uid)
       return StartedBefore(api::FormatTime(started.time));
   }
   if (ApprovalOf(restore).empty()) return "";
-  if (CameWithBootstrappedCluster(restore, cluster)) {
+  if (CameWithBootstrappedCluster(input)) {
     return "this EtcdRestore was created together with a cluster that has spec.bootstrap.restore, "
            "so it may be a copy of one that has already run";
   }
   // Typically a mistyped restore that was left beside the corrected one.
   if (HasFailedTest(restore.status) && restore.meta.created &&
-      model::BranchTimeOf(cluster) > restore.meta.created) {
+      model::BranchTimeOf(input.history) > restore.meta.created) {
     return "the cluster was restored or recovered while the test restore of this one was failing";
   }
   return "";
@@ -159,7 +167,7 @@ std::string ReceiptKeyOf(const api::EtcdRestore& restore) {
 }
 
 model::History HistoryWithStart(const RestoreInput& input) {
-  model::History history = model::HistoryOf(*input.cluster);
+  model::History history = input.history;
   auto& started = history.started;
   std::erase_if(started, [&](const auto& one) { return one.uid == input.restore.meta.uid; });
   started.push_back({RestoreKeyOf(input.restore), input.restore.meta.uid, input.now});

@@ -2,8 +2,9 @@
 // twice.
 //
 // The annotation quorate.dev/approve names status.planID. That ID depends on the object's UID and
-// on the exact restore point, so it approves one plan of one object. The cluster's name approves
-// the first plan that it meets, but only that of a restore that was tested and has never run.
+// on the exact restore point, so it approves one plan of one object. An approval in advance
+// (model::RequestIdOf(), or the cluster's name as an older form) binds to the first plan that it
+// meets, but only to that of a restore that was tested and has never run.
 //
 // A copy of a finished EtcdRestore that comes from Git has neither its UID nor its status. It is
 // recognised by a key made from its name and spec, which is recorded in two places: in the

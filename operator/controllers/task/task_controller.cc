@@ -6,7 +6,6 @@
 #include "operator/api/json.h"
 #include "operator/api/task_validate.h"
 #include "operator/cluster/status/conditions.h"
-#include "operator/controllers/approval.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/outcome_record.h"
@@ -26,8 +25,7 @@ constexpr std::chrono::milliseconds kNextStep{1};
 constexpr std::chrono::minutes kApprovalPollPeriod{1};  // an approval also triggers a watch event
 
 std::string HowToApprove(const api::EtcdTask& task) {
-  return "review status.plan; to approve: " +
-         ApprovalCommand("etcdtask", task.meta, task.spec.cluster_ref.name);
+  return "review status.plan; to approve: " + ApprovalOfTask(task).Hint(task.meta, "etcdtask");
 }
 
 // A failed call never fails the task.

@@ -6,7 +6,6 @@
 #include <tuple>
 
 #include "operator/cluster/status/conditions.h"
-#include "operator/controllers/approval.h"
 
 namespace quorate::op::controllers::task {
 namespace {
@@ -67,9 +66,13 @@ bool IsFinished(const api::EtcdTask& task) {
          task.status.phase == api::TaskPhase::kFailed;
 }
 
+model::Approval ApprovalOfTask(const api::EtcdTask& task) {
+  return {.id = task.spec.cluster_ref.name};
+}
+
 bool IsApproved(const api::EtcdTask& task) {
   if (task.spec.approval != api::TaskApproval::kRequired || task.spec.dry_run) return true;
-  return controllers::IsApproved(task.meta, task.spec.cluster_ref.name);
+  return ApprovalOfTask(task).IsGiven(task.meta);
 }
 
 std::string TaskBefore(const api::EtcdTask& task, const std::vector<api::EtcdTask>& all) {

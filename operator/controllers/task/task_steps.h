@@ -13,6 +13,7 @@
 #include "foundation/base/ids.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_task.h"
+#include "operator/model/approval.h"
 
 namespace quorate::op::controllers::task {
 
@@ -48,6 +49,8 @@ struct MemberHash {
 bool IsFinished(const api::EtcdTask& task);
 // Whether the task may start: it needs no approval, or the user has approved its plan.
 bool IsApproved(const api::EtcdTask& task);
+// A task's spec is immutable and its plan is made once, so the cluster's name serves as the ID.
+model::Approval ApprovalOfTask(const api::EtcdTask& task);
 // Returns the task that must finish first, or "". A dry run and a compaction are not disruptive, so
 // they neither wait nor block. The same applies to a quorum recovery, without which no other task
 // can proceed, and to a task that is waiting for approval.
