@@ -1,8 +1,37 @@
 #include "backup/contract/failure.h"
 
+#include <algorithm>
+#include <array>
+
 #include "backup/contract/contract.h"
 
 namespace quorate::backup::failure {
+namespace {
+
+struct RetryRule {
+  std::string_view reason;
+  Retry backup = Retry::kAlways;
+  Retry check = Retry::kAlways;
+  Retry restore = Retry::kAlways;
+};
+
+// Time or a change of the store's settings may cure every other failure.
+constexpr std::array<RetryRule, 7> kRetryRules = {{
+    {.reason = backup_contract::kReasonInvalidArguments,
+     .backup = Retry::kNever,
+     .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonInvalidStore, .backup = Retry::kNever},
+    {.reason = backup_contract::kReasonBackupDamaged,
+     .check = Retry::kOnce,
+     .restore = Retry::kOnce},
+    // A restore point may only be missing because the archive has not reached it yet.
+    {.reason = backup_contract::kReasonBackupNotFound, .check = Retry::kOnce},
+    {.reason = backup_contract::kReasonUnsupportedFormat, .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonAmbiguousSource, .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonTimelineMismatch, .restore = Retry::kNever},
+}};
+
+}  // namespace
 
 Error BadArguments(std::string message) {
   return {Code::kInvalidArgument, std::move(message), backup_contract::kReasonInvalidArguments};
@@ -100,6 +129,18 @@ bool IsDamage(const Error& error) {
 bool IsTransient(const Error& error) {
   return error.code == Code::kUnavailable || error.code == Code::kDeadlineExceeded ||
          error.code == Code::kCancelled;
+}
+
+Retry RetryOf(JobKind job, std::string_view reason) {
+  const auto rule = std::ranges::find(kRetryRules, reason, &RetryRule::reason);
+  if (rule == kRetryRules.end()) return Retry::kAlways;
+  if (job == JobKind::kBackup) return rule->backup;
+  return job == JobKind::kCheck ? rule->check : rule->restore;
+}
+
+bool IsFinal(JobKind job, std::string_view reason, bool is_repeat) {
+  const Retry retry = RetryOf(job, reason);
+  return retry == Retry::kNever || (retry == Retry::kOnce && is_repeat);
 }
 
 }  // namespace quorate::backup::failure

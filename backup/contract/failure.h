@@ -46,4 +46,19 @@ bool IsDamage(const Error& error);
 // Whether the same request may succeed soon.
 bool IsTransient(const Error& error);
 
+enum class JobKind {
+  kBackup,
+  kCheck,    // a verification or a copy, whose final failure condemns the backup
+  kRestore,  // of a member or of keys, or the test restore before it
+};
+enum class Retry {
+  kAlways,  // until the job's own limit
+  kOnce,    // a broken connection or disk can look like damage once
+  kNever,
+};
+// Whether to repeat a job that has failed with this reason.
+Retry RetryOf(JobKind job, std::string_view reason);
+// `is_repeat`: the previous attempt has failed too.
+bool IsFinal(JobKind job, std::string_view reason, bool is_repeat);
+
 }  // namespace quorate::backup::failure

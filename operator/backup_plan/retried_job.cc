@@ -4,8 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "backup/contract/contract.h"
-
 namespace quorate::op::backup_plan {
 namespace {
 
@@ -25,10 +23,11 @@ Time NextAttempt(const RunInput& input, const RetryPolicy& policy, const Attempt
   return std::min(again, std::max(*input.stores_ready_since, *job.time + kBackoffWithReadyStores));
 }
 
-// Whether this reason in a report of quoratectl is about the backup itself.
-bool IsDamage(const std::string& reason) {
-  return reason == backup_contract::kReasonBackupDamaged ||
-         reason == backup_contract::kReasonBackupNotFound;
+bool EndsJob(const RetryPolicy& policy, const Attempts& before, const std::string& reason) {
+  namespace failure = backup::failure;
+  const bool is_repeat = failure::RetryOf(policy.kind, before.reason) == failure::Retry::kOnce;
+  return failure::IsFinal(policy.kind, reason, is_repeat) ||
+         (policy.retries && before.attempt > *policy.retries);
 }
 
 JobDecision<Attempts> Attempt(const RunInput& input, const std::string& name, Attempts job,
@@ -45,10 +44,6 @@ JobDecision<Attempts> Attempt(const RunInput& input, const std::string& name, At
 
 }  // namespace
 
-bool IsConfirmedDamage(const Attempts& before, const std::string& reason) {
-  return IsDamage(reason) && IsDamage(before.reason);
-}
-
 JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy, Attempts job) {
   const std::int32_t attempt = job.attempt;
   if (job.phase == BackupPhase::kRunning) {
@@ -61,7 +56,7 @@ JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy
       return {RunAction::kNothing, "", std::move(job), {}};
     }
     const BackupPhase phase = report->good                           ? BackupPhase::kCompleted
-                              : policy.is_final(job, report->reason) ? BackupPhase::kFailed
+                              : EndsJob(policy, job, report->reason) ? BackupPhase::kFailed
                                                                      : BackupPhase::kPending;
     job = {phase, attempt, report->finished.value_or(input.now), report->reason, report->message};
   }

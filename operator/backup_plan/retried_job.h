@@ -9,10 +9,10 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 
+#include "backup/contract/failure.h"
 #include "operator/api/backup_kinds.h"
 #include "operator/backup_plan/job.h"
 
@@ -41,16 +41,12 @@ struct JobDecision {
   std::optional<Time> look_again;
 };
 
-// Whether two attempts in a row have found the backup damaged or missing. A broken connection or
-// disk can look like damage once, and other failures say nothing about the backup.
-bool IsConfirmedDamage(const Attempts& before, const std::string& reason);
-
 struct RetryPolicy {
   std::string name;  // the names of the pods add a number
   std::chrono::seconds first_pause{30};
   std::chrono::seconds longest_pause = std::chrono::hours(6);
-  std::function<bool(const Attempts& before, const std::string& reason)> is_final =
-      IsConfirmedDamage;
+  backup::failure::JobKind kind = backup::failure::JobKind::kCheck;
+  std::optional<std::int32_t> retries{};  // nullopt: no limit
 };
 
 JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy, Attempts job);

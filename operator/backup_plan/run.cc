@@ -4,11 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "backup/contract/contract.h"
-
 namespace quorate::op::backup_plan {
-
-namespace contract = backup_contract;
 
 namespace {
 
@@ -30,11 +26,8 @@ api::Duration Patience(const api::BackupSpec& spec) {
 }
 
 RetryPolicy PolicyOfRun(const api::EtcdBackup& backup) {
-  return {backup.meta.name, seconds(10), seconds(300),
-          [retries = backup.spec.retries](const Attempts& before, const std::string& reason) {
-            return before.attempt > retries || reason == contract::kReasonInvalidStore ||
-                   reason == contract::kReasonInvalidArguments;
-          }};
+  return {backup.meta.name, seconds(10), seconds(300), backup::failure::JobKind::kBackup,
+          backup.spec.retries};
 }
 
 void Complete(const RunReport& report, api::BackupStatus& status) {

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/failure.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/verification.h"
 #include "operator/controllers/restore/restore_approval.h"
@@ -15,19 +16,26 @@
 namespace quorate::op::controllers::restore {
 namespace {
 
+namespace failure = quorate::backup::failure;
+
 constexpr std::chrono::minutes kStepRetryDelay{1};  // after a failure
+constexpr std::chrono::seconds kArchiveCatchUpDelay{10};
 // Replaying weeks of archive takes hours, and a pod that is killed starts over. quoratectl has its
 // own timeouts for a store that hangs.
 constexpr std::chrono::hours kStepDeadline{24};
 constexpr std::int64_t kScratchMarginBytes = 256 << 20;
 
-// A broken connection or disk can look like damage once, so only the second time counts.
 bool IsFinalFailure(const backup_plan::RunReport& report, std::int32_t earlier_failures) {
-  return report.reason == backup_contract::kReasonInvalidArguments ||
-         report.reason == backup_contract::kReasonAmbiguousSource ||
-         report.reason == backup_contract::kReasonTimelineMismatch ||
-         (report.reason == backup_contract::kReasonBackupDamaged && earlier_failures > 0) ||
+  return failure::IsFinal(failure::JobKind::kRestore, report.reason, earlier_failures > 0) ||
          earlier_failures * kStepRetryDelay >= model::kRestoreFailsAfter;
+}
+
+// Waiting does not help to confirm damage, and the archive is usually only seconds behind.
+std::chrono::seconds RetryDelay(const std::string& reason, std::int32_t earlier_failures) {
+  if (failure::RetryOf(failure::JobKind::kRestore, reason) == failure::Retry::kOnce) return {};
+  if (earlier_failures == 0 && reason == backup_contract::kReasonBackupNotFound)
+    return kArchiveCatchUpDelay;
+  return kStepRetryDelay;
 }
 
 // A likely cause when a restore point is not found; "": none is known.
@@ -45,7 +53,7 @@ std::string HintAboutArchive(const RestoreInput& input) {
 }  // namespace
 
 std::string RestorePodName(const api::EtcdRestore& restore) {
-  if (restore.spec.mode != api::RestoreMode::kKeys) return restore.meta.name + "-trial";
+  if (!api::RestoresKeys(restore.spec)) return restore.meta.name + "-trial";
   return restore.meta.name +
          (restore.status.phase == api::RestorePhase::kRestoring ? "-put-back" : "-compare");
 }
@@ -53,7 +61,7 @@ std::string RestorePodName(const api::EtcdRestore& restore) {
 void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
   const api::EtcdRestore& restore = input.restore;
   const std::int64_t size = input.source.size_bytes;
-  if (restore.spec.mode == api::RestoreMode::kKeys) {
+  if (api::RestoresKeys(restore.spec)) {
     job.command = CommandOfKeys(input);
     job.scratch_bytes = size > 0 ? size + kScratchMarginBytes : 0;
     job.connects_to = input.cluster;
@@ -107,7 +115,9 @@ RestoreDecision RetryOrFail(const RestoreInput& input, const backup_plan::RunRep
     return end;
   }
   RestoreDecision next = SetPhase(input, status.phase, report.reason + ": " + cause + "; retrying");
-  if (report.finished && input.now < *report.finished + kStepRetryDelay) return next;
+  if (report.finished &&
+      input.now < *report.finished + RetryDelay(report.reason, status.failed_attempts))
+    return next;
   next.action = RestoreAction::kDeletePod;
   ++next.status.failed_attempts;
   return next;
