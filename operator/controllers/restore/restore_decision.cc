@@ -24,16 +24,18 @@ namespace {
 
 using api::RestorePhase;
 
-// How long a restore may take before its message says how to undo it.
+// How long a restore may run without a failure before its message says how to undo it.
 constexpr std::chrono::minutes kUndoHintAfter{10};
 
 std::string UndoHint(const RestoreInput& input) {
-  const auto began = model::BranchTimeOf(*input.cluster);
-  const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
+  const auto began = model::BranchTimeOf(input.history);
+  const bool is_offered = std::ranges::count(input.cluster->status.choices,
+                                             api::ChoiceAction::kUndo, &api::Choice::action) > 0;
+  const bool stuck = is_offered || status::IsTrue(input.cluster->status.conditions, "Stalled") ||
                      (began && input.now - *began > kUndoHintAfter);
   if (!stuck || input.restore.spec.undo || ObstacleToUndo(input)) return "";
-  return "; if it does not finish, undo the restore: create an EtcdRestore with undo: true and "
-         "safetyBackup.policy: Skip";
+  return "; to go back to the previous data: kubectl quorate -n " +
+         input.restore.meta.namespace_name + " restore " + input.cluster->meta.name + " --undo";
 }
 
 // What holds up the cluster's order. Its message may still be about other work, such as an update.
@@ -46,7 +48,7 @@ std::string DescribeOrderDelay(const api::EtcdCluster& cluster) {
 }
 
 RestoreDecision IssueOrder(const RestoreInput& input) {
-  const auto order = model::HistoryOf(*input.cluster).order;
+  const auto& order = input.history.order;
   if (order && order->restore != input.restore.meta.uid) {
     return SetPhase(input, input.restore.status.phase,
                     "waiting for EtcdRestore " + order->name + " to finish" +
@@ -81,9 +83,11 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::LastResto
     const auto obstacle = ObstacleToUndo(input);
     const std::string volumes = obstacle ? "this cannot be undone, because " + *obstacle
                                          : "the previous volumes are kept " + kept;
+    const char* const data =
+        input.restore.spec.undo ? "the data from its kept volumes again" : "the restored data";
     RestoreDecision decision =
         SetPhase(input, RestorePhase::kCompleted,
-                 DescribeCluster(input) + " is serving the restored data; " + volumes);
+                 DescribeCluster(input) + " is serving " + data + "; " + volumes);
     // Unusable PVCs expire too.
     SetVolumesKept(input.restore, decision.status, input.now);
     return decision;
@@ -91,10 +95,10 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::LastResto
   // The members have their data, so the planner treats this like any other outage.
   const api::Condition* const lost = status::FindCondition(cluster.status.conditions, "QuorumLost");
   if (lost != nullptr && lost->status == api::ConditionStatus::kTrue &&
-      lost->last_transition >= model::BranchTimeOf(cluster) &&
+      lost->last_transition >= model::BranchTimeOf(input.history) &&
       input.now - lost->last_transition.value_or(input.now) >= model::kRestoreFailsAfter) {
     return FailRestore(input, "NoQuorum",
-                       DescribeCluster(input) + " has the restored data, but no quorum: " +
+                       DescribeCluster(input) + " has its data, but no quorum: " +
                            cluster.status.message + UndoHint(input));
   }
   const std::string& progress = cluster.status.message;
@@ -114,7 +118,7 @@ bool IsSuperseded(const RestoreInput& input) {
   const api::ObjectMeta& meta = input.restore.meta;
   if (!meta.labels.contains(std::string(api::kLabelClusterUid))) return false;
   return status::IsTrue(input.cluster->status.conditions, "Available") ||
-         (meta.created && model::BranchTimeOf(*input.cluster) > meta.created);
+         (meta.created && model::BranchTimeOf(input.history) > meta.created);
 }
 
 // Every step before the order. Each pass checks all of them again, the approval too.
@@ -205,25 +209,24 @@ RestoreDecision DecideNext(const RestoreInput& input) {
     return SetPhase(input, restore.status.phase,
                     DescribeCluster(input) + " was re-created and is adopting its objects");
   }
-  const auto history = model::ReadHistory(*input.cluster);
-  if (!history.ok()) {
+  if (input.history_error) {
     return SetPhase(input, restore.status.phase,
-                    DescribeCluster(input) + " is stalled: " + history.error().message);
+                    DescribeCluster(input) + " is stalled: " + input.history_error->message);
   }
   RestoreInput checked = input;
   if (restore.status.phase != RestorePhase::kRestoring) {
     checked.restore.status.plan_id_required = WhyPlanIdIsRequired(input);
   }
-  if (restore.spec.mode == api::RestoreMode::kKeys) return DecideKeys(checked);
-  const model::LastRestore& last_restore = history->last_restore;
+  if (api::RestoresKeys(restore.spec)) return DecideKeys(checked);
+  const model::LastRestore& last_restore = input.history.last_restore;
   if (model::IsDone(last_restore, restore.meta.uid)) return ReportProgress(input, last_restore);
-  const auto& order = history->order;
+  const auto& order = input.history.order;
   if (order && order->restore == restore.meta.uid) {
     return SetPhase(
         input, RestorePhase::kRestoring,
         DescribeCluster(input) + " is stopping its members" + DescribeOrderDelay(*input.cluster));
   }
-  for (const model::StartedRestore& started : history->started) {
+  for (const model::StartedRestore& started : input.history.started) {
     if (started.uid != restore.meta.uid || started.failure.empty()) continue;
     return FailRestore(input, kReasonBlocked,
                        "nothing was changed, and the approval has lapsed: " + started.failure +
@@ -238,6 +241,13 @@ RestoreDecision DecideNext(const RestoreInput& input) {
 }
 
 }  // namespace
+
+void LoadHistory(RestoreInput& input) {
+  if (!input.cluster) return;
+  auto history = model::ReadHistory(*input.cluster);
+  input.history_error = history.ok() ? std::nullopt : std::optional(history.error());
+  input.history = history.ok() ? *std::move(history) : model::History();
+}
 
 RestoreDecision DecideRestore(const RestoreInput& input) {
   RestoreDecision next = DecideNext(input);
@@ -258,7 +268,7 @@ RestoreDecision DecideRestore(const RestoreInput& input) {
 }
 
 bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
-                   const api::EtcdCluster& cluster) {
+                   const model::History& history) {
   const auto has_begun = [](const api::EtcdRestore& one) {
     return one.status.phase == RestorePhase::kSafetyBackup ||
            one.status.phase == RestorePhase::kRestoring;
@@ -267,7 +277,7 @@ bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restor
                     other.spec.mode == api::RestoreMode::kInPlace &&
                     other.meta.uid != restore.meta.uid;
   // A restore whose order was executed may never serve, so it must not block the next one.
-  const bool executed = model::IsDone(model::HistoryOf(cluster).last_restore, other.meta.uid);
+  const bool executed = model::IsDone(history.last_restore, other.meta.uid);
   if (!same || executed || !has_begun(other)) return false;
   if (!has_begun(restore)) return true;
   return std::tie(other.meta.created, other.meta.uid) <

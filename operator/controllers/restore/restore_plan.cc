@@ -17,8 +17,11 @@ std::int64_t UsableVolumes(const RestoreInput& input, const std::string& cluster
 }
 
 std::optional<std::int64_t> DiscardedRevisions(const RestoreInput& input) {
+  // No client reaches a restored member before its cluster ID is recorded.
+  if (input.restore.spec.undo && model::RecordedClusterId(*input.cluster, input.history).empty())
+    return 0;
   if (!input.live_revision || input.source.foreign) return std::nullopt;
-  const auto timelines = model::TimelinesOf(*input.cluster);
+  const auto timelines = model::TimelinesOf(*input.cluster, input.history);
   const api::EtcdRestoreStatus& status = input.restore.status;
   if (!input.restore.spec.undo) {
     const bool is_own = SourcePathOf(input).find(input.cluster->meta.uid) != std::string::npos;
@@ -48,24 +51,27 @@ std::string DescribeOmissions(const RestoreInput& input) {
 }
 
 std::string DescribeLoss(const RestoreInput& input, const std::optional<std::int64_t>& discarded) {
-  const std::string newest = std::to_string(NewestRevision(input));
+  const bool is_undo = input.restore.spec.undo;
+  if (discarded == 0 && !input.live_revision)
+    return " Nothing has been written since, so no write is lost.";
+  const std::string loss = is_undo ? " The writes made since then will no longer be served"
+                                   : " All later writes will be lost";
   if (discarded)
-    return " All later writes will be lost: " + std::to_string(*discarded) +
+    return loss + ": " + std::to_string(*discarded) +
            (*discarded == 1 ? " revision" : " revisions") + " so far.";
   if (input.live_revision)
-    return " All later writes will be lost; the cluster is at revision " +
-           std::to_string(*input.live_revision) + ".";
-  return " All later writes will be lost." + (NewestRevision(input) == 0
-                                                  ? ""
-                                                  : " The newest revision on record is " + newest +
-                                                        "; the cluster may be further ahead.");
+    return loss + "; the cluster is at revision " + std::to_string(*input.live_revision) + ".";
+  // The status can be behind the store, in which the test restore has found the restore point.
+  const std::int64_t newest = NewestRevision(input);
+  if (newest <= input.restore.status.to_revision) return loss + ", if there are any.";
+  return loss + "; the cluster has reached at least revision " + std::to_string(newest) + ".";
 }
 
 std::string DescribeEffects(const RestoreInput& input) {
   std::string text;
   if (!input.cluster->status.update.awaited_approval.empty())
     text += " The update that waits for approval is not applied.";
-  if (model::RecordedClusterId(*input.cluster).empty())
+  if (model::RecordedClusterId(*input.cluster, input.history).empty())
     return text + " The cluster is not serving any data, so no safety backup is taken.";
   if (OutageOf(input)) text += " The cluster has no quorum, so no safety backup is taken.";
   return text + (WillBeUndoable(input)
@@ -88,7 +94,7 @@ std::optional<std::string> ObstacleInCluster(const RestoreInput& input) {
 }
 
 std::optional<std::string> ObstacleToUndo(const RestoreInput& input) {
-  const model::LastRestore last = model::HistoryOf(*input.cluster).last_restore;
+  const model::LastRestore& last = input.history.last_restore;
   return model::ObstacleToUndo(last,
                                last.past.empty() ? 0 : UsableVolumes(input, last.past.back()));
 }
@@ -98,22 +104,23 @@ std::optional<api::Duration> OutageOf(const RestoreInput& input) {
       status::FindCondition(input.cluster->status.conditions, "Available");
   if (available == nullptr || available->status != api::ConditionStatus::kFalse)
     return std::nullopt;
-  if (model::RecordedClusterId(*input.cluster).empty()) return std::nullopt;
+  if (model::RecordedClusterId(*input.cluster, input.history).empty()) return std::nullopt;
   return input.now - available->last_transition.value_or(input.now);
 }
 
 bool WillBeUndoable(const RestoreInput& input) {
-  const std::string current = model::RecordedClusterId(*input.cluster);
+  const std::string current = model::RecordedClusterId(*input.cluster, input.history);
   if (current.empty()) return !input.restore.spec.undo && !ObstacleToUndo(input);
-  return 2 * UsableVolumes(input, current) > input.cluster->status.voters;
+  return 2 * UsableVolumes(input, current) > model::VoterCountOf(*input.cluster);
 }
 
 std::int64_t NewestRevision(const RestoreInput& input) {
   const api::EtcdCluster& cluster = *input.cluster;
   const api::LastBackupStatus& backup = cluster.status.backup;
   // A restored cluster started at its floor, far above the backup that it was restored from.
-  const model::LastRestore last = model::HistoryOf(cluster).last_restore;
-  const bool was_restored = last.source && !model::RecordedClusterId(cluster).empty();
+  const model::LastRestore& last = input.history.last_restore;
+  const bool was_restored =
+      last.source && !model::RecordedClusterId(cluster, input.history).empty();
   return std::max({backup.last_successful_revision, backup.archived_revision,
                    was_restored ? last.floor : 0, input.safety ? input.safety->status.revision : 0,
                    input.live_revision.value_or(0)});
@@ -128,7 +135,7 @@ api::Choice MakeRestorePlan(const RestoreInput& input) {
   if (input.restore.spec.undo) {
     plan.description =
         DescribeCluster(input) + " will go back to the volumes that were kept when EtcdRestore " +
-        model::HistoryOf(*input.cluster).last_restore.name + " started." + loss +
+        input.history.last_restore.name + " started." + loss +
         " The revision may decrease, so clients that watch or cache keys must be restarted." +
         DescribeEffects(input);
     return plan;

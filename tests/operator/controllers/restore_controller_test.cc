@@ -94,7 +94,7 @@ TEST_F(RestoreObjectsTest, KeysAreComparedApprovedBackedUpAndRestored) {
   EXPECT_EQ(Status("phase"), "Completed");
   EXPECT_EQ(Number("keys/revision"), 95);
   EXPECT_THAT(Status("message"), HasSubstr("1 changed after the plan"));
-  EXPECT_THAT(Status("message"), HasSubstr("source.backupRef back-before"));
+  EXPECT_THAT(Status("message"), HasSubstr("restore a --backup back-before"));
   EXPECT_FALSE(HasPod("back-put-back"));
 }
 

@@ -12,6 +12,7 @@
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/controllers/restore/restore_volumes.h"
+#include "operator/model/approval.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/controllers/restore_inputs.h"
@@ -172,6 +173,14 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
   }
 }
 
+TEST(RestoreDecisionTest, ARequestIdDoesNotApproveAnEditedCopy) {
+  restore::RestoreInput input = Begin();
+  input.restore.meta.annotations["quorate.dev/approve"] = model::RequestIdOf(input.restore);
+  EXPECT_EQ(restore::DecideRestore(input).status.phase, RestorePhase::kSafetyBackup);
+  input.restore.spec.source->revision = 41;
+  EXPECT_EQ(restore::DecideRestore(input).status.phase, RestorePhase::kAwaitingApproval);
+}
+
 TEST(RestoreDecisionTest, OneDiscardedRevisionIsSingular) {
   restore::RestoreInput input = Begin();
   input.live_revision = input.source.revision + 1;
@@ -219,7 +228,7 @@ TEST(RestoreDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
   ExecuteOrder(input, "r1");
   EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
   input.cluster->status.conditions = {{"Stalled", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
-  EXPECT_THAT(restore::DecideRestore(input).status.message, HasSubstr("undo: true"));
+  EXPECT_THAT(restore::DecideRestore(input).status.message, HasSubstr("restore a --undo"));
   input.restore.spec.source.reset();
   input.restore.spec.undo = true;
   EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
@@ -252,7 +261,9 @@ TEST(RestoreDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) 
   ExecuteOrder(input, "r0");
   Serve(*input.cluster, "beef");
   EXPECT_THAT(restore::DecideRestore(input).status.plan,
-              HasSubstr("on record is 1000000090; the cluster may be further ahead"));
+              HasSubstr("has reached at least revision 1000000090"));
+  input.restore.spec.source->revision = 1000000095;
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("1000000090")));
 }
 
 TEST(RestoreDecisionTest, UnusableVolumesExpireAlthoughTheyAllowNoUndo) {
@@ -410,6 +421,7 @@ TEST_F(TestRestoreTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   RunTest(kNotReached);
   input_.now += std::chrono::hours(1);
   model::Fork(*input_.cluster, "Undo", input_.now);
+  restore::LoadHistory(input_);
   EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
   RunTest(kPassed);
   ExpectToWait();
@@ -452,6 +464,11 @@ TEST_F(TestRestoreTest, AnAmbiguousSourceFailsTheRestoreAtOnce) {
   EXPECT_EQ(phase(), RestorePhase::kFailed);
 }
 
+TEST_F(TestRestoreTest, AnUnsupportedFormatFailsTheRestoreAtOnce) {
+  RunTest(R"({"reason":"UnsupportedFormat","message":"format 9"})");
+  EXPECT_EQ(phase(), RestorePhase::kFailed);
+}
+
 TEST_F(TestRestoreTest, ABackupInAnotherStoreThanTheArchiveIsNamedAsTheCause) {
   input_.cluster->spec.archive = api::ArchiveSpec{{"other"}};
   RunTest(kNotReached);
@@ -475,8 +492,6 @@ TEST_F(TestRestoreTest, ABackupFoundDamagedTwiceFailsTheRestore) {
   const char* const damaged = R"({"ok":false,"reason":"BackupDamaged","message":"a byte differs"})";
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
   EndPod(damaged);
-  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
-  input_.now += std::chrono::minutes(1);
   EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
   EndPod(damaged);

@@ -193,6 +193,37 @@ TEST_F(RestoreInPlaceTest, AMemberWhoseKeysDifferFromTheTestRestoreNeverServes) 
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
+TEST_F(RestoreInPlaceTest, TheUndoIsOfferedFromTheFirstFailure) {
+  int attempts = 0;
+  cluster_.nodes.run_restore = [&](const Json&) {
+    ++attempts;
+    return sim::EtcdWorld::Exit{1, R"({"reason":"StoreUnreachable","message":"503"})"};
+  };
+  Order("back", kToMonday);
+  for (int i = 0; i < 200 && attempts == 0; ++i) {
+    EXPECT_FALSE(cluster_.Status().contains("choices"));
+    Pass("back");
+  }
+  for (int i = 0; i < 3; ++i) Pass("back");
+  EXPECT_EQ(Phase("back"), "Restoring");
+  EXPECT_THAT(Of("back", "message"), HasSubstr("kubectl quorate -n db restore a --undo"));
+  ASSERT_EQ(kube::Text(cluster_.Status(), "/choices/0/action"), "Undo");
+  const std::string id = kube::Text(cluster_.Status(), "/choices/0/id");
+  cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [&](Json& object) {
+    object["metadata"]["annotations"]["quorate.dev/approve"] = id;
+  });
+  cluster_.Pass();
+  const std::string undo = "a-" + id;
+  ASSERT_TRUE(Finish(undo)) << Of(undo, "message") << cluster_.Trouble();
+  EXPECT_THAT(kube::Annotation(cluster_.api.Peek(resources::kEtcdRestores, {"db", undo}),
+                               "quorate.dev/approve"),
+              testing::StartsWith("request-"));
+  EXPECT_THAT(Of(undo, "plan"), HasSubstr("no write is lost"));
+  EXPECT_THAT(Of(undo, "message"), HasSubstr("the data from its kept volumes"));
+  EXPECT_EQ(cluster_.MemberNames(), before_);
+  EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
 // A manifest that was saved before the restore is applied, with all its annotations.
 TEST_F(RestoreInPlaceTest, AnOldClusterIdThatIsReappliedIsReplacedByTheCurrentOne) {
   const std::string old_id = kube::Text(cluster_.Status(), "/clusterID");
