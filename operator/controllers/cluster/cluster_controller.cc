@@ -13,15 +13,12 @@
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/cluster_schedules.h"
-#include "operator/controllers/backup/store_finalizer.h"
 #include "operator/controllers/cluster/data_source.h"
 #include "operator/controllers/cluster/maintenance_windows.h"
 #include "operator/controllers/cluster/step_reader.h"
 #include "operator/controllers/cluster/transitions.h"
-#include "operator/controllers/cluster/uninstall_guard.h"
-#include "operator/controllers/cluster/volume_protection.h"
+#include "operator/controllers/cluster/upkeep.h"
 #include "operator/controllers/fleet_membership.h"
-#include "operator/controllers/inherited_metadata.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/task/task_gate.h"
 
@@ -37,6 +34,7 @@ namespace resources = kube::resources;
 // After a step most changes are reported by a watch. This wait is for the others.
 constexpr std::chrono::milliseconds kAfterStep{200};
 constexpr std::chrono::milliseconds kNotYet{1000};
+constexpr std::chrono::seconds kQuickPollsFor{3};
 
 bool IsNamespaceEnding(const Error& error) {
   return kube::ReasonOf(error) == kube::Reason::kNamespaceTerminating;
@@ -77,11 +75,12 @@ Result<api::EtcdCluster> RepairHistory(kube::Client& live, api::EtcdCluster clus
   return api::FromJson<api::EtcdCluster>(*written);
 }
 
-// For upkeep that must not hold up the plan. The next pass tries it again.
-template <typename Outcome>
-void WarnIfFailed(const Outcome& done, const char* message, const ObjectRef& cluster) {
-  if (done.ok() || kube::IsConflict(done.error()) || kube::IsNotFound(done.error())) return;
-  log::Warn(message, {{"cluster", ToString(cluster)}, {"error", done.error().message}});
+// Whether the plan waits for a new member to respond, which no watch reports, and which usually
+// takes less than a second.
+bool AwaitsNewMember(const plan::Plan& plan, api::Time now) {
+  const bool adds_member =
+      plan.operation == api::Operation::kBootstrap || plan.operation == api::Operation::kScaleUp;
+  return adds_member && plan.look_again && !plan.NeedsUser() && now - plan.since < kQuickPollsFor;
 }
 
 double ConditionValue(api::ConditionStatus status) {
@@ -109,12 +108,12 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
       metrics_(metrics),
       options_(std::move(options)),
       backups_(cached, clock),
-      losses_(cached, {live, cached, events, options_.default_repository, options_.user_ids}) {}
+      losses_(cached, {live, cached, events, options_.image, options_.user_ids}) {}
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
-  WarnIfFailed(ProtectVolumes(live_, cached_, ref), "failed to annotate PVCs", ref);
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
+    RunUpkeep(live_, cached_, events_, ref, nullptr, /*is_valid=*/false);
     metrics_.ForgetCluster(ref.ns, ref.name);
     losses_.Forget(ref);
     return Requeue{};
@@ -122,24 +121,17 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   if (!object.ok()) return object.error();
   auto cluster = api::FromJson<api::EtcdCluster>(*object);
   if (!cluster.ok()) {
+    RunUpkeep(live_, cached_, events_, ref, nullptr, /*is_valid=*/false);
     // The schema should have refused this object. Its fields cannot be read, so not even a status
     // can be written.
     events_.Record(*object, EventType::kWarning, "InvalidSpec", "Validate",
                    cluster.error().message);
     return Requeue{};
   }
-  WarnIfFailed(SyncUninstallGuard(live_, cached_, *cluster),
-               "failed to update the deletion protection of the Helm release", ref);
   auto pass = Begin(*cluster);
+  auto upkeep =
+      RunUpkeep(live_, cached_, events_, ref, pass.ok() ? &pass->cluster : &*cluster, pass.ok());
   if (!pass.ok()) return Refused(*cluster, pass.error());
-  if (const auto& store = pass->cluster.spec.deletion.backup_store_ref) {
-    WarnIfFailed(backup::SyncStoreFinalizer(live_, cached_, events_, {ref.ns, store->name}),
-                 "failed to keep the store of the final backup", ref);
-  }
-  if (!pass->cluster.spec.paused) {
-    WarnIfFailed(UpdateInheritedMetadata(live_, cached_, pass->cluster),
-                 "failed to update inherited labels and annotations", ref);
-  }
   const Status looked = Look(*pass, cached_);
   if (!looked.ok()) return Unreadable(*cluster, looked.error());
   if (pass->plan.step() || model::AnnotationsToRepair(*cluster) ||
@@ -148,6 +140,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
     if (!taken.ok() && kube::IsNotFound(taken.error())) return Requeue{};  // deleted by now
     TRY(taken);
   }
+  pass->outcome.upkeep = std::move(upkeep);
   TRY(Tell(*pass));
   if (!pass->outcome.error) return NextLook(*pass);
   // This is no failure. The state has changed since it was read, or etcd is not ready for the step,
@@ -161,8 +154,7 @@ Result<ClusterController::Pass> ClusterController::Begin(api::EtcdCluster cluste
   Pass pass;
   FleetCluster read = TRY(ReadClusterOfFleet(cached_, std::move(cluster)));
   pass.cluster = std::move(read.cluster);
-  pass.desired =
-      TRY(plan::MakeDesired(pass.cluster, options_.default_repository, options_.user_ids));
+  pass.desired = TRY(plan::MakeDesired(pass.cluster, options_.image, options_.user_ids));
   pass.observed.fleet = std::move(read.fleet);
   return pass;
 }
@@ -341,7 +333,7 @@ Status ClusterController::WriteMemberStatuses(const Pass& pass, const api::Clust
 }
 
 Requeue ClusterController::NextLook(const Pass& pass) const {
-  if (pass.plan.step()) return {kAfterStep};
+  if (pass.plan.step() || AwaitsNewMember(pass.plan, Now())) return {kAfterStep};
   std::chrono::milliseconds wait = options_.poll_period;
   if (pass.plan.look_again) {
     const auto left = *pass.plan.look_again - Now();

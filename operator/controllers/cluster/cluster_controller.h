@@ -1,4 +1,4 @@
-// ClusterController: the loop of every EtcdCluster: observe, plan, act, write the status.
+// ClusterController: the loop of every EtcdCluster: upkeep, observe, plan, act, write the status.
 //
 // A pass first plans from cached objects. Only if the plan has a step are all objects read from the
 // API server and the step planned again. So a quiet cluster costs the API server nothing, and no
@@ -29,7 +29,7 @@ namespace quorate::op::controllers::cluster {
 class ClusterController : public runtime::Reconciler {
  public:
   struct Options {
-    std::string default_repository;
+    model::OperatorImage image;
     api::UserIds user_ids = api::UserIds::kFixed;      // for clusters that set none
     std::chrono::milliseconds poll_period{10'000};     // no watch reports the members' state
     const backup::ArchiveReports* archives = nullptr;  // nullptr: those on the pods count

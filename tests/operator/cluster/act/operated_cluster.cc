@@ -31,7 +31,7 @@ OperatedCluster::OperatedCluster(std::uint64_t seed, int replicas, api::TlsMode 
       world_(*this),
       events_(client_, clock, {}),
       controller_(client_, client_, world_, clock, events_, metrics_,
-                  {.default_repository = "registry/quorate"}) {
+                  {.image = "registry/quorate"}) {
   api.Put(resources::kNamespaces, kube::MakeObject(resources::kNamespaces, {"", kRef.ns}));
   Json cluster = kube::MakeObject(resources::kEtcdClusters, kRef);
   cluster["spec"] = {{"replicas", replicas},
