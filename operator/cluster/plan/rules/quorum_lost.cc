@@ -94,6 +94,8 @@ Verdict QuorumLost(const View& view) {
   if (!view.formed() || view.HasQuorum() || view.voters() == 0) return std::nullopt;
   if (Sealing(view)) return std::nullopt;  // Bootstrap stopped the pod and starts it again
   if (IsRecoveringFromSurvivor(view)) return std::nullopt;  // Recover tells what it does
+  if (IsElectingLeader(view))
+    return kQuorumLost.WaitBriefly(view, "", "enough voters are running", "a leader");
   const QuorumAssessment outlook = AssessQuorum(view);
   const bool alone = outlook.voters == 1 && outlook.answering == 0;
   std::string reason = alone ? "the only voter is not running"

@@ -1,6 +1,7 @@
 #include "operator/cluster/plan/rules/recovery.h"
 
 #include <algorithm>
+#include <chrono>
 #include <tuple>
 
 #include "foundation/base/exit_code.h"
@@ -115,6 +116,22 @@ QuorumAssessment AssessQuorum(const View& view) {
   }
   if (assessment.survivor != nullptr) assessment.obstacle = RecoveryBlocker(view, assessment);
   return assessment;
+}
+
+bool IsElectingLeader(const View& view) {
+  constexpr std::chrono::seconds kElectionTimeMax{10};
+  const api::ClusterStatus& status = view.desired().cluster.status;
+  if (view.HasQuorum() || status.voters == 0) return false;
+  for (const api::Condition& condition : status.conditions) {
+    const bool holds = condition.status == api::ConditionStatus::kTrue;
+    if (condition.type == "QuorumLost" && holds) return false;
+    if (condition.type == "Available" && !holds &&
+        condition.last_transition <= view.now() - kElectionTimeMax)
+      return false;
+  }
+  // Without the member list, a silent learner or a removed member may look like a voter.
+  const QuorumAssessment quorum = AssessQuorum(view);
+  return quorum.answering >= View::Quorum(std::min<int>(quorum.voters, status.voters));
 }
 
 // A known member list means that a quorum responded, even if no member has a leader right now. Then

@@ -38,6 +38,9 @@ struct QuorumAssessment {
 
 QuorumAssessment AssessQuorum(const View& view);
 
+// Whether a majority responds, and had a leader until a few seconds ago. That is no lost quorum.
+bool IsElectingLeader(const View& view);
+
 // Whether the member's data is permanently lost. It is not while a scheduled pod may still have it.
 bool HasLostItsData(const View& view, const MemberView& member);
 
