@@ -22,6 +22,7 @@
 #include "tests/operator/app/scene.h"
 #include "tests/sim/cluster/pod_servers.h"
 #include "tests/sim/copies.h"
+#include "tests/support/env_number.h"
 #include "tests/support/seed.h"
 
 namespace quorate::op::app {
@@ -39,16 +40,12 @@ const Failure kLostCall = {.name = "connection refused"};
 const Failure kLostAnswer = {.name = "the answer was lost", .after = true};
 const Failure kConflict = {.name = "conflict", .status = 409, .reason = "Conflict"};
 
-std::uint64_t Number(const char* variable, std::uint64_t usual) {
-  const char* text = std::getenv(variable);
-  return text ? std::strtoull(text, nullptr, 10) : usual;
-}
-
 class FullStack {
  public:
   explicit FullStack(std::uint64_t seed)
       : scene(seed, [this, seed](sim::Clock& clock) {
-          auto made = std::make_unique<PodServers>(clock, seed, Number("QUORATE_TRACE", 0) != 0);
+          auto made =
+              std::make_unique<PodServers>(clock, seed, test::EnvNumber("QUORATE_TRACE", 0) != 0);
           servers = made.get();
           return made;
         }) {
@@ -278,9 +275,9 @@ TEST(FullStackTest, NoEmptyClusterReplacesOneThatLostAllVolumes) {
 class FullStackLifecycleTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(FullStackLifecycleTest, ConvergesAndLosesNoData) {
-  const std::uint64_t only = Number("QUORATE_SEED", 0);
+  const std::uint64_t only = test::EnvNumber("QUORATE_SEED", 0);
   const std::uint64_t first = test::FirstSeed();
-  const std::uint64_t count = only != 0 ? 1 : Number("QUORATE_SEEDS", kDefaultSeeds);
+  const std::uint64_t count = only != 0 ? 1 : test::EnvNumber("QUORATE_SEEDS", kDefaultSeeds);
   FullStack stack(GetParam() + 1);
   stack.scene.Apply(kMembers);
   ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();

@@ -6,7 +6,6 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
-#include <cstdlib>
 #include <iostream>
 #include <optional>
 #include <string>
@@ -14,6 +13,7 @@
 
 #include "tests/operator/cluster/plan/events.h"
 #include "tests/operator/cluster/plan/search.h"
+#include "tests/support/env_number.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -52,11 +52,6 @@ const std::vector<Task>& Tasks() {
   return tasks;
 }
 
-std::uint64_t Number(const char* variable, std::uint64_t usual) {
-  const char* text = std::getenv(variable);
-  return text ? std::strtoull(text, nullptr, 10) : usual;
-}
-
 ModelState NewCluster(SymbolTable& symbols, std::int32_t replicas,
                       api::TlsMode tls = api::TlsMode::kSelfSigned,
                       const std::optional<api::UpdateSpec>& update = {}) {
@@ -83,9 +78,9 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
   const Task& task = Tasks()[GetParam()];
   SymbolTable symbols;
   SearchOptions options;
-  options.states_max = Number("QUORATE_STATES", 600'000) / Tasks().size();
-  options.events_max =
-      static_cast<int>(Number("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
+  options.states_max = test::EnvNumber("QUORATE_STATES", 600'000) / Tasks().size();
+  options.events_max = static_cast<int>(
+      test::EnvNumber("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
   const auto begin = std::chrono::steady_clock::now();
   const SearchResult result = Search(symbols, task.events, options)
                                   .Run(NewCluster(symbols, task.replicas, task.tls, task.update));
