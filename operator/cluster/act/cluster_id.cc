@@ -138,6 +138,7 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
       return RecordFailure(context, cluster, "RestoredDiffers", difference);
     }
   }
+  TRY(SupersedeOtherVolumes(context, step));
   const model::VolumeRecord adopted = TRY(ReadAdoptedRecord(context, id));
   model::AnnotationChanges changes = {
       {key, id},

@@ -46,6 +46,8 @@ Status Do(const Context& context, const plan::BindVolume& step);
 Status Do(const Context& context, const plan::RetainVolume& step);
 Status Do(const Context& context, const plan::AdoptVolume& step);
 Status Do(const Context& context, const plan::DeleteVolume& step);
+// Marks the PVCs of other clusters with this name, so that none is adopted later without approval.
+Status SupersedeOtherVolumes(const Context& context, const plan::LatchClusterId& step);
 // pod.cc
 Status Do(const Context& context, const plan::CreatePod& step);
 Status Do(const Context& context, const plan::DeletePod& step);

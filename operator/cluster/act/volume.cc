@@ -15,6 +15,8 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
+constexpr const char* kSupersededMark = "superseded";
+
 Status AnnotateClaim(const Context& context, const std::string& name, const std::string& uid,
                      const Json& annotations) {
   return context.MergeOnce(resources::kPersistentVolumeClaims, name, uid,
@@ -94,8 +96,7 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
   if (!step.kept_for.empty()) TRY(IsOfThePast(context, step.volume));
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
   Json marks = {{std::string(api::kAnnotationRetained), api::FormatTime(now)}};
-  marks[std::string(api::kAnnotationLastMember)] =
-      IsOfLastMember(context, step) ? Json("true") : Json();
+  marks[std::string(api::kAnnotationLastMember)] = IsOfLastMember(context, step) ? "true" : "false";
   // A cluster that is deleted before it has resumed knows less than the PVC.
   if (IsOfLastMember(context, step) && !model::RecordedDefaults(context.desired.cluster).empty())
     marks.update(Json(model::VolumeRecordOf(context.desired.cluster)));
@@ -116,6 +117,11 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
   if (since.empty()) {
     since = api::FormatTime(std::chrono::floor<std::chrono::seconds>(context.clock.WallNow()));
   }
+  // The marks that tell this PVC from those of removed members are about to go.
+  std::string last = kube::Annotation(*claim, api::kAnnotationLastMember);
+  if (last == kSupersededMark || !kube::Annotation(*claim, api::kAnnotationKeptFor).empty() ||
+      kube::Annotation(*claim, api::kAnnotationRetained).empty())
+    last = "true";
   return context.MergeOnce(
       resources::kPersistentVolumeClaims, step.volume, step.uid,
       {{"metadata",
@@ -124,7 +130,24 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
           {{std::string(api::kAnnotationRetained), nullptr},
            {std::string(api::kAnnotationKeptFor), nullptr},
            {std::string(api::kAnnotationKeptForName), nullptr},
+           {std::string(api::kAnnotationLastMember), last.empty() ? Json() : Json(last)},
            {std::string(api::kAnnotationAdopted), since}}}}}});
+}
+
+Status SupersedeOtherVolumes(const Context& context, const plan::LatchClusterId& step) {
+  // A running cluster that only records its ID again has not chosen against these PVCs.
+  if (!step.newborn && !context.observed.slots.empty()) return {};
+  for (const auto* volumes : {&context.observed.kept_volumes, &context.observed.stray_volumes}) {
+    for (const plan::VolumeFacts& volume : *volumes) {
+      const bool looks_current = volume.last_member || (!volume.retained && !volume.superseded);
+      if (!looks_current || volume.member_id.empty() ||
+          volume.cluster_id == ToHex(step.cluster_id.value))
+        continue;
+      TRY(AnnotateClaim(context, volume.name, volume.uid,
+                        {{std::string(api::kAnnotationLastMember), kSupersededMark}}));
+    }
+  }
+  return {};
 }
 
 // Asks for the member list once more before data is deleted: its member must be out of the list.

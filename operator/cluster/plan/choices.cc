@@ -5,8 +5,10 @@
 
 #include "operator/api/names.h"
 #include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
+#include "operator/cluster/plan/rules/failed_restore.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update_approval.h"
@@ -19,7 +21,11 @@ using api::Choice;
 using api::ChoiceAction;
 
 constexpr std::size_t kRestoreChoicesMax = 8;
+constexpr std::size_t kAdoptionChoicesMax = 4;
+// The archiver and the operator have different clocks.
+constexpr std::chrono::seconds kClockSkew{10};
 constexpr std::size_t kWarningBytesMax = 1500;
+constexpr std::size_t kAllWarningsBytesMax = 4096;  // the limit of the CRD
 
 void AddSentence(std::string& text, const std::string& sentence) {
   if (text.size() > kWarningBytesMax) return;
@@ -36,14 +42,20 @@ bool HasLostAllVolumes(const View& view) {
     if (!HasLostItsData(view, member)) return false;
     ++voters;
   }
-  return voters > 0 && std::ranges::none_of(view.observed().stray_volumes, [](const auto& volume) {
+  const bool found_none = view.members().empty() && IsResuming(view) &&
+                          view.observed().identity.state == api::IdentityState::kCurrent;
+  return (voters > 0 || found_none) &&
+         std::ranges::none_of(view.observed().stray_volumes, [](const auto& volume) {
            return !volume.retained && !volume.never_bound && !volume.lost && !volume.terminating;
          });
 }
 
-bool IsAskingStores(const View& view) {
-  return std::ranges::any_of(view.observed().loss.stores,
-                             [](const StoreAnswer& answer) { return !answer.resolution; });
+// A learner can neither elect a leader nor be recovered from.
+bool ResumesOnLearnersOnly(const View& view) {
+  return !view.members().empty() && IsResuming(view) && !view.MovesIn() &&
+         std::ranges::all_of(view.members(), [](const MemberView& member) {
+           return member.server() != nullptr && member.server()->learner;
+         });
 }
 
 // Why a store may have newer data than it offers.
@@ -52,9 +64,10 @@ std::string StoreWarnings(const View& view) {
   for (const StoreAnswer& answer : view.observed().loss.stores) {
     const auto& obstacle = answer.resolution->obstacle;
     if (!obstacle) continue;
-    AddSentence(text, "EtcdBackupStore " + answer.store +
-                          " may have newer data that cannot be restored now (" + obstacle->reason +
-                          "): " + obstacle->message);
+    const bool is_fork = obstacle->reason == backup_contract::kReasonAmbiguousSource;
+    AddSentence(text, "EtcdBackupStore " + answer.store + " may have newer data " +
+                          (is_fork ? "on another timeline (" : "that cannot be restored now (") +
+                          obstacle->reason + "): " + obstacle->message);
   }
   return text;
 }
@@ -63,7 +76,7 @@ std::string StoreWarnings(const View& view) {
 // store that cannot be read.
 std::int64_t NewestStoredRevision(const View& view) {
   const api::LastBackupStatus& known = view.desired().cluster.status.backup;
-  const auto branched = model::BranchTimeOf(view.desired().cluster);
+  const auto branched = model::BranchTimeOf(view.desired().history);
   const auto if_current = [&](const std::optional<Time>& time, std::int64_t revision) {
     return time && time >= branched ? revision : 0;
   };
@@ -76,18 +89,65 @@ std::int64_t NewestStoredRevision(const View& view) {
   return newest;
 }
 
-Choice RestoreChoice(const View& view, const std::string& store,
+// When the cluster stopped serving; nullopt: this EtcdCluster has not seen that.
+std::optional<Time> OutageTime(const View& view) {
+  const api::ClusterStatus& status = view.desired().cluster.status;
+  const auto available = std::ranges::find(status.conditions, "Available", &api::Condition::type);
+  if (status.voters == 0 || available == status.conditions.end() ||
+      available->status != api::ConditionStatus::kFalse)
+    return std::nullopt;
+  return available->last_transition;
+}
+
+std::string DescribeLostWrites(const View& view, const std::optional<api::PreciseTime>& kept) {
+  if (!kept) return "All later writes are lost.";
+  const Time from = std::chrono::floor<std::chrono::seconds>(*kept);
+  const std::optional<Time> outage = OutageTime(view);
+  if (!outage || *outage <= from) return "Writes after " + api::FormatTime(from) + " are lost.";
+  return "Writes between " + api::FormatTime(from) + " and the outage at " +
+         api::FormatTime(*outage) + " are lost.";
+}
+
+// Revisions that are further apart have a restore between them.
+std::optional<std::int64_t> RevisionsBetween(std::int64_t revision, std::int64_t newest) {
+  const std::int64_t count = newest - revision;
+  return count >= 0 && count < model::kRevisionBumpMin / 2 ? std::optional(count) : std::nullopt;
+}
+
+std::optional<std::int64_t> CountDiscarded(const View& view,
+                                           const backup_contract::RestorePoint& point,
+                                           std::int64_t newest) {
+  if (HasNeverFormed(view) || !point.side.empty()) return std::nullopt;
+  const auto timelines = model::TimelinesOf(view.desired().cluster, view.desired().history);
+  // The PVCs do not say which timeline an adopted cluster is on.
+  if (timelines.empty() && WasAdopted(view))
+    return point.abandoned ? std::nullopt : RevisionsBetween(point.revision, newest);
+  return model::RevisionsSince(timelines, newest, point.timeline, point.revision);
+}
+
+bool HasOwnRestorePoints(const View& view) {
+  return std::ranges::any_of(view.observed().loss.stores, [](const StoreAnswer& answer) {
+    return !answer.of_source && !answer.resolution->points.empty();
+  });
+}
+
+Choice RestoreChoice(const View& view, const StoreAnswer& answer,
                      const backup_contract::RestorePoint& point, std::int64_t newest) {
   Choice choice{.action = ChoiceAction::kRestore,
-                .store = store,
+                .store = answer.store,
                 .path = point.location,
                 .timeline = point.timeline,
                 .revision = point.revision,
-                .time = api::ParsePreciseTime(point.time)};
-  choice.description = "Restore revision " + std::to_string(point.revision) + " of " + point.time +
-                       " from EtcdBackupStore " + store + ".";
-  choice.discarded_revisions = model::RevisionsSince(model::TimelinesOf(view.desired().cluster),
-                                                     newest, point.timeline, point.revision);
+                .time = api::ParsePreciseTime(point.time),
+                .discarded_revisions = CountDiscarded(view, point, newest),
+                .side = point.side};
+  choice.description = "Restore revision " + std::to_string(point.revision) +
+                       " from EtcdBackupStore " + answer.store + " (base backup " + point.location +
+                       "). " + DescribeLostWrites(view, choice.time);
+  if (answer.of_source && HasOwnRestorePoints(view)) {
+    AddSentence(choice.warning,
+                "It belongs to another cluster, and this one's own backups may have newer data");
+  }
   if (point.abandoned)
     AddSentence(choice.warning, "It has writes that an earlier restore or recovery discarded");
   const auto source = MakeStartRestore("", choice).source;
@@ -112,7 +172,14 @@ std::vector<Choice> RestoreChoices(const View& view, std::int64_t newest) {
   for (const StoreAnswer& answer : view.observed().loss.stores) {
     std::ptrdiff_t place = 0;
     for (const backup_contract::RestorePoint& point : answer.resolution->points) {
-      Choice choice = RestoreChoice(view, answer.store, point, newest);
+      Choice choice = RestoreChoice(view, answer, point, newest);
+      const auto is_same = [&](const Choice& listed) {
+        return MakeStartRestore("", listed).source == MakeStartRestore("", choice).source;
+      };
+      if (const auto listed = std::ranges::find_if(all, is_same); listed != all.end()) {
+        if (listed->side.empty()) listed->side = point.side;
+        continue;
+      }
       while (place < std::ssize(all) && !LosesLess(choice, *(all.begin() + place))) ++place;
       all.insert(all.begin() + place++, std::move(choice));
     }
@@ -124,13 +191,46 @@ std::vector<Choice> RestoreChoices(const View& view, std::int64_t newest) {
 Choice RecoveryChoice(const View& view, const MemberView& survivor, std::int64_t newest) {
   const std::int64_t revision = survivor.server()->revision;
   return {.action = ChoiceAction::kRecover,
-          .description =
-              "Recover from " + survivor.name + ", which has revision " + std::to_string(revision) +
-              ". All volumes are retained, and clients that watch or cache must be restarted.",
+          .description = "Recover from " + survivor.name + ", which has revision " +
+                         std::to_string(revision) +
+                         ". Writes that it had not received are lost. All volumes are retained, "
+                         "and clients that watch or cache must be restarted.",
           .member = survivor.name,
-          .timeline = model::CurrentTimelineId(view.desired().cluster),
+          .timeline = model::CurrentTimelineId(view.desired().history),
           .revision = revision,
-          .discarded_revisions = newest - revision};
+          .discarded_revisions = RevisionsBetween(revision, newest)};
+}
+
+// Outdated PVCs come after the restores, whatever their time: the user or the cluster gave them up.
+void InsertAdoptions(const View& view, std::vector<Choice>& choices) {
+  std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  sets.resize(std::min(sets.size(), kAdoptionChoicesMax));
+  std::optional<api::PreciseTime> stored;
+  for (const Choice& restore : choices) stored = std::max(stored, restore.time);
+  std::ptrdiff_t place = 0;
+  for (const VolumeSet& set : sets) {
+    Choice adoption = AdoptionChoice(view, set);
+    const bool is_behind = set.until && stored && *stored > *set.until + kClockSkew;
+    if (is_behind) AddSentence(adoption.warning, "A backup store may have newer data");
+    if (is_behind || set.IsOutdated()) place = std::ssize(choices);
+    choices.insert(choices.begin() + place++, std::move(adoption));
+  }
+}
+
+void WarnOfNewerVolumes(const View& view, Loss loss, Choice& restore) {
+  Volumes newer = OwnVolumes(view);
+  std::ranges::copy(KeptVolumes(view), std::back_inserter(newer));
+  std::erase_if(newer, [&](const VolumeFacts* volume) {
+    if (volume->member_id.empty() || volume->lost || volume->terminating) return true;
+    if (IsPast(view.desired().history.last_restore, volume->cluster_id)) return true;
+    if (!volume->retained) return loss != Loss::kRecreated;
+    // The time of the retention is rounded down.
+    return !volume->kept_since || *volume->kept_since + std::chrono::seconds(1) <= restore.time;
+  });
+  if (newer.empty()) return;
+  AddSentence(restore.warning,
+              "The retained PVCs " + NamesOf(newer) +
+                  " may have newer data; see docs/troubleshoot/recover-from-volumes.md");
 }
 
 // A restore that has failed is listed late, although its cause may have gone.
@@ -167,19 +267,35 @@ std::string CommonWarnings(const View& view, Loss loss, const QuorumAssessment& 
 
 std::optional<Loss> LossOf(const View& view) {
   const model::History& history = view.desired().history;
-  if (view.desired().deleted() || history.order) return std::nullopt;
+  if (view.desired().deleted()) return std::nullopt;
+  if (HasEarlierData(view)) return Loss::kRecreated;
+  if (history.order) return std::nullopt;
   if (!view.formed()) {
-    return history.last_restore.failure.empty() ? std::nullopt
-                                                : std::optional(Loss::kFailedRestore);
+    if (!history.last_restore.failure.empty()) return Loss::kFailedRestore;
+    return FailureOfSeed(view) ? std::optional(Loss::kFailedBootstrap) : std::nullopt;
   }
   if (view.list_known() || Sealing(view) || IsRecoveringFromSurvivor(view)) return std::nullopt;
   if (HasLostAllVolumes(view)) return Loss::kAllVolumes;
   if (!history.old_members.returning.empty())
     return std::nullopt;  // an undo is restarting old members
   const QuorumAssessment quorum = AssessQuorum(view);
-  const bool is_lost =
-      quorum.AllowsRecovery() || (quorum.voters > 0 && quorum.lost == quorum.voters);
+  const bool is_lost = quorum.AllowsRecovery() ||
+                       (quorum.voters > 0 && quorum.lost == quorum.voters) ||
+                       ResumesOnLearnersOnly(view);
   return is_lost ? std::optional(Loss::kQuorum) : std::nullopt;
+}
+
+bool NeedsStores(const View& view) {
+  const std::optional<Loss> loss = LossOf(view);
+  if (loss != Loss::kRecreated) return loss.has_value();
+  const std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  if (view.desired().history.order || FindApprovedSet(view, sets) != nullptr) return false;
+  return sets.empty() || sets.front().recency != Recency::kCurrent;
+}
+
+bool IsAskingStores(const View& view) {
+  return std::ranges::any_of(view.observed().loss.stores,
+                             [](const StoreAnswer& answer) { return !answer.resolution; });
 }
 
 bool IsLastingLoss(const View& view) {
@@ -212,10 +328,12 @@ std::vector<Choice> LossChoices(const View& view) {
     });
     choices.insert(place, recovery);
   }
+  if (loss == Loss::kRecreated) InsertAdoptions(view, choices);
   WarnOfNewerChoices(choices);
   const std::string warnings = CommonWarnings(view, *loss, quorum);
   const bool can_undo = loss == Loss::kFailedRestore && !ObstacleToUndoRestore(view);
   for (Choice& choice : choices) {
+    if (choice.action == ChoiceAction::kRestore) WarnOfNewerVolumes(view, *loss, choice);
     choice.warning += (choice.warning.empty() || warnings.empty() ? "" : " ") + warnings;
     choice.undoable = can_undo;
   }
@@ -226,7 +344,10 @@ std::vector<Choice> LossChoices(const View& view) {
                                          view.desired().history.last_restore.name + ".",
                           .discarded_revisions = 0});
   }
-  for (Choice& choice : choices) choice.id = PlanIdOf(view, choice);
+  for (Choice& choice : choices) {
+    if (choice.id.empty()) choice.id = PlanIdOf(view, choice);
+    choice.warning.resize(std::min(choice.warning.size(), kAllWarningsBytesMax));
+  }
   return choices;
 }
 
@@ -249,6 +370,13 @@ Plan OfferChoices(const View& view, Plan wait) {
   const Choice& first = choices.front();
   wait.wait_reason = first.action == ChoiceAction::kRecover ? api::WaitReason::kRecoveryApproval
                                                             : api::WaitReason::kRestoreApproval;
+  if (std::ranges::any_of(choices, [](const Choice& choice) { return !choice.side.empty(); })) {
+    wait.waiting_for =
+        "you to approve one of status.choices, because two clusters have continued this data. "
+        "Run " +
+        ApprovalHint(view, "ID");
+    return wait;
+  }
   wait.waiting_for = "you to approve one of status.choices. The least loss: " + first.description +
                      (first.warning.empty() ? "" : " Read its warning first.") + " Run " +
                      ApprovalHint(view, first.id);
@@ -259,6 +387,13 @@ std::vector<Choice> ListChoices(const View& view, const Plan& plan) {
   const bool waits = plan.wait_reason == api::WaitReason::kRecoveryApproval ||
                      plan.wait_reason == api::WaitReason::kRestoreApproval;
   std::vector<Choice> choices = waits ? LossChoices(view) : std::vector<Choice>();
+  // Writes that only the lost members had cannot be counted, so 0 would be a false promise.
+  for (Choice& choice : choices) {
+    if (choice.action != ChoiceAction::kUndo && choice.discarded_revisions == 0)
+      choice.discarded_revisions.reset();
+  }
+  if (const auto back = UndoOfFailingRestore(view); back && !IsApproved(view, back->id))
+    choices.push_back(*back);
   // No update runs without a quorum, so it must not be the only choice during an outage.
   const auto update = waits || view.HasQuorum() ? UpdateChoice(view) : std::nullopt;
   if (update) choices.push_back(*update);

@@ -1,7 +1,8 @@
-// Choices: the plans with which a cluster can continue after it has lost its data or its quorum.
+// Choices: the plans with which a cluster can continue after it has lost its data or its quorum, or
+// when it is created again.
 //
 // They come from the volumes and from the resolver's answers, which are merged but never reordered.
-// The status lists them, and the rules Recover and TotalLoss carry out the approved one
+// The status lists them, and the rules Adopt, Recover and TotalLoss carry out the approved one
 // (approval.h).
 //
 // Thread: pure.
@@ -22,8 +23,15 @@ enum class Loss : std::uint8_t {
   kQuorum,  // too few voters have usable data
   kAllVolumes,
   kFailedRestore,
+  kRecreated,        // a new EtcdCluster has earlier data (earlier_data.h)
+  kFailedBootstrap,  // it cannot restore the newest state
 };
 std::optional<Loss> LossOf(const View& view);
+
+// Whether there is a loss whose choices depend on the backup stores. Current PVCs resume without
+// them.
+bool NeedsStores(const View& view);
+bool IsAskingStores(const View& view);
 
 // An election, or an operator that has just started, looks like a loss for a few seconds.
 bool IsLastingLoss(const View& view);

@@ -79,11 +79,6 @@ std::string SubjectOf(const Step& step) {
       step);
 }
 
-bool IsDisruptive(const Step& step) {
-  return std::holds_alternative<DeletePod>(step) || std::holds_alternative<MemberRemove>(step) ||
-         std::holds_alternative<MoveLeader>(step);
-}
-
 std::string Describe(const Step& step) {
   std::string text = NameOf(step);
   if (const std::string subject = SubjectOf(step); !subject.empty()) text += " " + subject;

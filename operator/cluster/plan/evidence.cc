@@ -6,6 +6,7 @@
 
 #include "foundation/base/exit_code.h"
 #include "operator/api/values.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/space.h"
 
 namespace quorate::op::plan {
@@ -111,6 +112,11 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
   if (!member.joined) return EvidenceBeforeJoining(member);
   if (std::string lost = VolumeEvidence(*member.slot); !lost.empty()) {
     return {Cause::kDataGone, std::move(lost)};
+  }
+  // An EtcdMember that is created again finds the PVC with its name, however old that is.
+  if (member.volume()->retained && !member.volume()->last_member &&
+      (member.missing() || IsResuming(view))) {
+    return {Cause::kDataGone, "its PVC was set aside, and has outdated data"};
   }
   // Its server runs, and a new member would get the same certificates.
   if (!member.slot->tls_error.empty()) return {};
@@ -252,7 +258,9 @@ std::string Symptom(const MemberView& member) {
     if (!pod->store_digest.empty()) return "its pod has not restored the backup yet";
     return "its server container has not been created; the pod's events say why";
   }
-  return member.server()->leader.value == 0 ? "it has no leader" : "it is not in the member list";
+  if (member.server()->leader.value == 0) return "it has no leader";
+  return member.unlisted ? "it is not in the member list"
+                         : "it responds, but no quorum has confirmed its leader";
 }
 
 std::chrono::minutes SnapshotTime(const View& view) {

@@ -33,6 +33,9 @@ struct IdentityFacts {
   // A restore point of this name that is newer than the one that the seed restored. Only its
   // path and revision are set.
   std::optional<api::RestoreSpec> newer_backup;
+  // The peer URL of each voter, according to the member with the most recent log. Read only while
+  // the cluster resumes on earlier volumes and has no leader.
+  std::vector<std::string> known_voters{};
 
   bool operator==(const IdentityFacts&) const = default;
 };

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <functional>
+#include <map>
+#include <tuple>
 
 namespace quorate::op::plan {
 namespace {
@@ -10,15 +12,59 @@ namespace {
 // All PVCs that one cluster deletion retains are marked within this time.
 constexpr auto kOneDeletion = std::chrono::minutes(10);
 
-// Removes the PVCs of clusters that an EtcdRestore replaced, unless there are no others.
-void DropReplacedClusters(Volumes& volumes) {
-  std::set<std::string> current;
-  for (const VolumeFacts* volume : volumes) {
-    if (volume->kept_for.empty()) current.insert(volume->cluster_id);
+bool ServedUntilTheEnd(const VolumeFacts* volume) {
+  return volume->last_member || volume->superseded || !volume->kept_for.empty() ||
+         !volume->kept_since;
+}
+
+// Releases before 0.3.0 did not mark the last members, so the time of the retention counts too.
+Volumes LastMembersAmong(Volumes volumes) {
+  if (std::ranges::any_of(volumes, ServedUntilTheEnd)) {
+    std::erase_if(volumes,
+                  [](const auto* one) { return one->retained && !ServedUntilTheEnd(one); });
   }
-  if (current.empty()) return;
-  std::erase_if(volumes,
-                [&](const VolumeFacts* one) { return !current.contains(one->cluster_id); });
+  std::optional<Time> last;
+  for (const VolumeFacts* volume : volumes) last = std::max(last, volume->kept_since);
+  std::erase_if(volumes, [&](const VolumeFacts* volume) {
+    return volume->retained && volume->kept_since && *volume->kept_since + kOneDeletion < last;
+  });
+  std::ranges::sort(volumes, {}, &VolumeFacts::name);
+  return volumes;
+}
+
+Recency RecencyOf(const Volumes& volumes) {
+  const auto any = [&](auto has_mark) { return std::ranges::any_of(volumes, has_mark); };
+  if (any(&VolumeFacts::superseded)) return Recency::kSuperseded;
+  if (any([](const auto* one) { return !one->kept_for.empty(); })) return Recency::kReplaced;
+  if (any([](const auto* one) { return one->last_member || !one->retained; }))
+    return Recency::kCurrent;
+  return any(&VolumeFacts::removed) ? Recency::kRemoved : Recency::kUnmarked;
+}
+
+VolumeSet MakeVolumeSet(const View& view, const Volumes& of_one_cluster) {
+  VolumeSet set{LastMembersAmong(of_one_cluster)};
+  set.recency = RecencyOf(set.volumes);
+  const Volumes own = OwnVolumes(view);
+  for (const VolumeFacts* volume : set.volumes) {
+    set.until = std::max(set.until, volume->kept_since);
+    if (!volume->retained && std::ranges::count(own, volume) > 0) set.attached = true;
+  }
+  if (!std::ranges::all_of(set.volumes, &VolumeFacts::retained)) set.until.reset();
+  return set;
+}
+
+// The marks of a set know nothing of the clusters that came after it.
+Recency RecencyAmong(const VolumeSet& set, const std::vector<VolumeSet>& all) {
+  if (set.IsOutdated()) return set.recency;
+  Recency recency = set.recency;
+  for (const VolumeSet& other : all) {
+    if (&other == &set || (set.attached && !other.attached)) continue;
+    const bool dated = set.until && other.until;
+    if (dated && other.until > set.until) return Recency::kSuperseded;
+    if (other.recency <= set.recency && !(dated && other.until < set.until))
+      recency = Recency::kContested;
+  }
+  return recency;
 }
 
 }  // namespace
@@ -38,26 +84,28 @@ Volumes KeptVolumes(const View& view) {
   return volumes;
 }
 
-// Releases before 0.3.0 did not mark the last members. Their PVCs are distinguished by the time at
-// which they were retained, and by the EtcdRestore that retained some of them.
-Volumes VolumesOfLastMembers(Volumes candidates) {
-  std::erase_if(candidates, [](const VolumeFacts* volume) {
-    return volume->member_id.empty() || volume->terminating || volume->lost;
-  });
-  std::optional<Time> last;
-  for (const VolumeFacts* volume : candidates) last = std::max(last, volume->kept_since);
-  std::erase_if(candidates, [&](const VolumeFacts* volume) {
-    return volume->retained && volume->kept_since && *volume->kept_since + kOneDeletion < *last;
-  });
-  DropReplacedClusters(candidates);
-  const auto surely_last = [](const VolumeFacts* volume) {
-    return volume->last_member || !volume->kept_since;
-  };
-  if (std::ranges::any_of(candidates, surely_last)) {
-    std::erase_if(candidates,
-                  [](const VolumeFacts* one) { return one->retained && !one->last_member; });
+bool WasAdopted(const View& view) {
+  return view.desired().identity() != view.desired().uid() ||
+         std::ranges::any_of(view.observed().slots, [](const Slot& slot) {
+           return slot.volume && !slot.volume->retained && slot.volume->kept_since;
+         });
+}
+
+std::vector<VolumeSet> FindVolumeSets(const View& view, const Volumes& candidates) {
+  std::map<std::string, Volumes> by_cluster;
+  for (const VolumeFacts* volume : candidates) {
+    if (volume->member_id.empty() || volume->terminating || volume->lost) continue;
+    by_cluster[volume->cluster_id].push_back(volume);
   }
-  return candidates;
+  std::vector<VolumeSet> marked;
+  marked.reserve(by_cluster.size());
+  for (const auto& [id, volumes] : by_cluster) marked.push_back(MakeVolumeSet(view, volumes));
+  std::vector<VolumeSet> sets = marked;
+  for (std::size_t i = 0; i < sets.size(); ++i) sets[i].recency = RecencyAmong(marked[i], marked);
+  std::ranges::stable_sort(sets, std::greater(), [](const VolumeSet& set) {
+    return std::tuple(set.attached, !set.IsOutdated(), set.until.value_or(Time::max()));
+  });
+  return sets;
 }
 
 std::string NamesOf(const Volumes& volumes) {

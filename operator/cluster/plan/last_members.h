@@ -1,12 +1,13 @@
-// VolumesOfLastMembers: finds the PVCs with the newest data among those with a cluster's name.
+// FindVolumeSets: groups PVCs by etcd cluster, and finds the last members of each.
 //
-// PVCs outlive their members. Some were retained when a member was replaced, some when a restore or
-// a quorum recovery set them aside, and some when the cluster was deleted. Only the last group, or
-// PVCs that were never retained, can become the cluster again.
+// PVCs outlive their members. Some were retained when a member was removed, some when a restore set
+// them aside, and some when the cluster was deleted. Their annotations say which, and when.
 //
 // Thread: pure.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,8 +22,30 @@ Volumes OwnVolumes(const View& view);
 // The PVCs of other clusters with the same name.
 Volumes KeptVolumes(const View& view);
 
-// Returns the PVCs of the cluster's most recent members, including those that are already adopted.
-Volumes VolumesOfLastMembers(Volumes candidates);
+// Whether this EtcdCluster has taken over the objects or the PVCs of an earlier one.
+bool WasAdopted(const View& view);
+
+// What the PVCs show about the age of their data.
+enum class Recency : std::uint8_t {
+  kCurrent,     // of the last members of the last cluster
+  kUnmarked,    // retained by a release that did not record why
+  kContested,   // another cluster's PVCs look just as current
+  kSuperseded,  // a later cluster has run under this name
+  kReplaced,    // a restore kept them for its undo
+  kRemoved,     // the cluster went on without their members
+};
+
+struct VolumeSet {
+  Volumes volumes;  // sorted by name; never empty
+  Recency recency = Recency::kCurrent;
+  std::optional<Time> until{};  // when they were retained; nullopt: some were not
+  bool attached = false;        // this EtcdCluster already uses one of them
+
+  bool IsOutdated() const { return recency >= Recency::kSuperseded; }
+};
+
+// One set for each cluster ID, the most recent first.
+std::vector<VolumeSet> FindVolumeSets(const View& view, const Volumes& candidates);
 
 // "a-1-data, a-2-data"
 std::string NamesOf(const Volumes& volumes);

@@ -20,6 +20,7 @@
 #include "operator/api/etcd_member.h"
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
+#include "operator/cluster/plan/image_facts.h"
 #include "operator/cluster/plan/restore_facts.h"
 #include "operator/cluster/plan/space_facts.h"
 #include "operator/model/restore_record.h"
@@ -69,6 +70,7 @@ struct PodFacts {
   std::string store_digest;     // RestoreSource::store_digest when it was created; "": none
   std::string restored_backup;  // the backup that it restored, as a phrase; "": none, or not known
   RestoreReport restore{};
+  ImageFacts pull{};
 
   bool operator==(const PodFacts&) const = default;
 };
@@ -101,6 +103,8 @@ struct VolumeFacts {
   std::string identity;                                // its label kLabelClusterUid
   std::string origin;        // the namespace in which its member ran; "": not known
   bool last_member = false;  // its member belonged to the cluster when that was deleted
+  bool removed = false;      // its member had left before
+  bool superseded = false;   // it was a last member, but a later cluster has started without it
 
   bool operator==(const VolumeFacts&) const = default;
 };
@@ -254,9 +258,8 @@ struct Observed {
   std::string members_error;                         // why, when nullopt
   std::vector<PodFacts> stray_pods;  // pods with this cluster's UID, but without a slot
   std::vector<VolumeFacts> stray_volumes;
-  // Left by earlier clusters of this name.
-  std::vector<VolumeFacts> kept_volumes;
-  std::string annotated_cluster_id;  // on the EtcdCluster, hex
+  std::vector<VolumeFacts> kept_volumes;  // left by earlier clusters of this name
+  std::string annotated_cluster_id;       // on the EtcdCluster, hex
   IdentityFacts identity;
   bool has_finalizer = false;
   bool peer_service = false;  // exists and is as it should be
@@ -270,6 +273,7 @@ struct Observed {
   std::optional<DatabaseFacts> database;  // only while it is nearly full
   std::optional<QuotaFacts> quotas;       // only while the operator manages them
   std::optional<std::int32_t> budget;     // minAvailable of our PodDisruptionBudget; nullopt: none
+  std::vector<std::string> overlapping_budgets;  // of others; a member with two cannot be evicted
   // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
   PlannedBackup update_backup;
   std::optional<UnneededBackup> unneeded_backup;

@@ -65,8 +65,6 @@ std::string DescribeAction(const Step& step);
 std::string NameOf(const Step& step);
 // The slot, pod or volume it is about; "" for steps about the cluster.
 std::string SubjectOf(const Step& step);
-// True when the step takes something away from a running cluster (restart, removal, demotion).
-bool IsDisruptive(const Step& step);
 
 // The plan as text for people, one line for each field, as the transcripts show it.
 std::string Describe(const Plan& plan);

@@ -28,6 +28,7 @@ struct StoreAnswer {
   std::string store;
   // A store that cannot be read has an obstacle and no points. nullopt: it is being asked.
   std::optional<backup_contract::Resolution> resolution{};
+  bool of_source = false;  // about the other cluster that spec.bootstrap.restore names
 
   bool operator==(const StoreAnswer&) const = default;
 };

@@ -34,7 +34,7 @@ bool HasJoined(const MemberView& member, bool list_known) {
   if (member.volume() != nullptr && !member.volume()->member_id.empty()) return true;
   const api::EtcdMember& object = member.slot->object;
   const bool seed = object.spec.join_mode != api::JoinMode::kLearner;
-  return !list_known && (seed || !object.status.member_id.empty());
+  return !list_known && (seed || member.missing() || !object.status.member_id.empty());
 }
 
 std::optional<Time> UnhealthySince(const MemberView& member, Time now) {
@@ -118,6 +118,7 @@ void View::JoinMembers() {
   }
   for (MemberView& member : members_) {
     member.joined = formed() && HasJoined(member, list_known());
+    member.unlisted = list_known() && member.listed == nullptr;
     member.healthy = IsHealthy(member);
     member.leader = member.healthy && member.server()->leader == member.listed->id;
     member.doomed = !PendingDataLoss(member).empty();

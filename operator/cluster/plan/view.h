@@ -28,7 +28,8 @@ struct MemberView {
   bool joined = false;   // is or was in the member list, so its volume may hold data
   bool healthy = false;  // listed, answers, knows a leader, is not unfit
   bool leader = false;
-  bool doomed = false;  // its claim is gone or being deleted, so its data will end with its pod
+  bool unlisted = false;  // the member list is known, and does not have it
+  bool doomed = false;    // its claim is gone or being deleted, so its data will end with its pod
   // Created to take this one's place while it still runs (rules/succession.h); nullptr: none.
   const MemberView* successor = nullptr;
   // The answer of a member without a slot; nullptr: it was not asked, or did not answer.
@@ -39,6 +40,8 @@ struct MemberView {
 
   bool voter() const { return listed != nullptr && !listed->learner; }
   bool learner() const { return listed != nullptr && listed->learner; }
+  // Its slot stands for a voter whose PVC was not among the adopted ones (rules/lost_slot.h).
+  bool missing() const { return slot && slot->object.spec.reason == api::SlotReason::kRecovery; }
   const PodFacts* pod() const { return slot && slot->pod ? &*slot->pod : nullptr; }
   const VolumeFacts* volume() const { return slot && slot->volume ? &*slot->volume : nullptr; }
   const ServerFacts* server() const { return slot && slot->server ? &*slot->server : outside; }

@@ -3,14 +3,16 @@
 #include <set>
 
 #include "foundation/base/json_text.h"
+#include "foundation/base/strings.h"
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
 #include "operator/cluster/plan/choices.h"
+#include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/rules/failed_restore.h"
 #include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
-#include "operator/model/restore_target.h"
 #include "operator/model/served_spec.h"
 
 namespace quorate::op::controllers::cluster {
@@ -47,6 +49,27 @@ Result<std::set<std::string>> StoresOfCluster(kube::Reader& cached, const api::E
   return stores;
 }
 
+std::string OwnFolder(const plan::View& view) {
+  return view.desired().ns() + "/" + view.desired().name();
+}
+
+// NAMESPACE/NAME of a path that may go on with a UID, a backup or "latest".
+std::string ClusterFolderOf(const std::string& path) {
+  std::vector<std::string> parts = strings::Split(path, '/');
+  if (!parts.empty() && parts.back() == "latest") parts.pop_back();
+  parts.resize(std::min<std::size_t>(parts.size(), 2));
+  return strings::Join(parts, "/");
+}
+
+// A manifest from Git does not list the earlier UIDs, and the PVCs have only the first one. Until
+// the cluster has a backup of its own, its data may be in the folder of any of them.
+bool KnowsItsFolders(const plan::View& view, const std::vector<api::EtcdBackup>& backups) {
+  if (!plan::HasNeverFormed(view) && !plan::WasAdopted(view)) return true;
+  return std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
+    return backup.status.cluster_uid == view.desired().uid();
+  });
+}
+
 Resolution NoAnswer(std::string reason, std::string message) {
   return {.obstacle = backup_contract::Obstacle{std::move(reason), std::move(message)}};
 }
@@ -71,19 +94,22 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
   const api::EtcdCluster& cluster = view.desired().cluster;
   const kube::ObjectRef ref{cluster.meta.namespace_name, cluster.meta.name};
   plan::LossFacts facts;
-  if (!plan::LossOf(view) || cluster.spec.paused) {
+  const bool needs_stores = plan::NeedsStores(view);
+  if (needs_stores || plan::IsRestoreFailing(view)) {
+    facts.restores = TRY(ListOfCluster<api::EtcdRestore>(
+        reader, resources::kEtcdRestores, cluster.meta.namespace_name, cluster.meta.name));
+  }
+  if (!needs_stores || cluster.spec.paused) {
     Forget(ref);
     // The pod of a store on a PVC would keep that volume from the restore.
     if (!IsServing(cluster)) TRY(DeleteJobs(cluster));
     return facts;
   }
-  facts.restores = TRY(ListOfCluster<api::EtcdRestore>(
-      reader, resources::kEtcdRestores, cluster.meta.namespace_name, cluster.meta.name));
   auto backups = TRY(ListOfCluster<api::EtcdBackup>(
       cached_, resources::kEtcdBackups, cluster.meta.namespace_name, cluster.meta.name));
   std::erase_if(backups, [&](const api::EtcdBackup& backup) {
     return backup.status.phase != api::BackupPhase::kCompleted || backup.meta.deleted ||
-           !api::HadUid(cluster, backup.status.cluster_uid);
+           (!plan::HasNeverFormed(view) && !api::HadUid(cluster, backup.status.cluster_uid));
   });
   for (const api::EtcdBackup& backup : backups) facts.backups.push_back(backup.meta.name);
 
@@ -95,36 +121,62 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
   // A restore that fails may have recorded damage.
   const auto finished = std::ranges::count_if(
       facts.restores, [](const api::EtcdRestore& restore) { return IsFinished(restore); });
-  for (const std::string& name : TRY(StoresOfCluster(cached_, cluster, backups))) {
-    const auto store = TRY(kube::FindObject(cached_, resources::kEtcdBackupStores, {ref.ns, name}));
-    if (!store) continue;
+  for (const Subject& subject : TRY(FindSubjects(view, backups))) {
+    const bool of_source = subject.folder != OwnFolder(view);
+    const auto store =
+        TRY(kube::FindObject(cached_, resources::kEtcdBackupStores, {ref.ns, subject.store}));
+    if (!store) {
+      // It may be applied after the cluster.
+      if (!of_source && (plan::HasNeverFormed(view) || plan::IsResuming(view)))
+        facts.stores.push_back({subject.store, NoAnswer("NoAnswer", "it does not exist")});
+      continue;
+    }
     const std::string digest = api::ShortHash(DumpJson(Json::array(
         {cluster.meta.uid, store->value("spec", Json()), view.desired().history.sequence,
-         cluster.status.backup.archived_revision, backups.size(), finished})));
-    Question& question = (*questions)[name];
+         cluster.status.backup.archived_revision, backups.size(), finished, subject.folder})));
+    Question& question = (*questions)[subject.pod];
     if (question.digest != digest) question = {digest, view.now()};
-    TRY(Ask(view, name, question));
-    facts.stores.push_back({name, question.answer});
+    TRY(Ask(view, subject, question));
+    facts.stores.push_back({subject.store, question.answer, of_source});
   }
   return facts;
 }
 
-Status LossObserver::Ask(const plan::View& view, const std::string& store, Question& question) {
+Result<std::vector<LossObserver::Subject>> LossObserver::FindSubjects(
+    const plan::View& view, const std::vector<api::EtcdBackup>& backups) {
+  const api::EtcdCluster& cluster = view.desired().cluster;
+  const auto pod_name = [&](const std::string& suffix) {
+    return api::TruncatedName(cluster.meta.name + suffix, api::kObjectNameBytesMax);
+  };
+  const std::string uids = KnowsItsFolders(view, backups) ? api::UidsOf(cluster) : "";
+  std::vector<Subject> subjects;
+  for (const std::string& store : TRY(StoresOfCluster(cached_, cluster, backups)))
+    subjects.push_back({pod_name("-resolve-" + store), store, OwnFolder(view), uids});
+  const plan::RestoreSource& source = view.observed().restore;
+  const std::string folder = ClusterFolderOf(source.path);
+  if (plan::HasNeverFormed(view) && !folder.empty() && folder != OwnFolder(view))
+    subjects.push_back({pod_name("-source-resolve"), source.store_name, folder});
+  return subjects;
+}
+
+Status LossObserver::Ask(const plan::View& view, const Subject& subject, Question& question) {
   if (question.answer && view.now() < question.since + kAskAgainAfter) return {};
   const api::EtcdCluster cluster = model::WithoutUnapprovedUpdate(view.desired().cluster);
-  const std::string name =
-      api::TruncatedName(cluster.meta.name + "-resolve-" + store, api::kObjectNameBytesMax);
+  const std::string& name = subject.pod;
   backup::Job job = TRY(jobs_.Find(cluster.meta, name));
   if (job.As<backup::JobAbsent>()) {
     backup::JobSpec spec = jobs_.MakeSpec(api::ToJson(cluster), name, &cluster);
-    spec.image = model::ResolverImageOf(cluster.spec, view.desired().installed_repository);
-    spec.command = {backup_contract::kResolveCommand,
-                    view.desired().ns() + "/" + cluster.meta.name};
-    spec.environment[backup_contract::kClusterUidsVariable] = api::UidsOf(cluster);
-    backup::AddTimelines(cluster, spec);
+    spec.image = jobs_.ResolverImage(cluster);
+    spec.command = {backup_contract::kResolveCommand, subject.folder};
+    if (!subject.uids.empty())
+      spec.environment[backup_contract::kClusterUidsVariable] = subject.uids;
+    if (subject.folder != OwnFolder(view))
+      spec.environment[backup_contract::kNewClusterVariable] = OwnFolder(view);
+    // The annotations of a re-created cluster may be older than the store's timelines.
+    if (!plan::IsResuming(view)) backup::AddTimelines(cluster, spec);
     spec.labels[kLabelResolves] = cluster.meta.name;
     spec.annotations[kLabelResolves] = question.digest;
-    job = TRY(jobs_.Start(spec, store));
+    job = TRY(jobs_.Start(spec, subject.store));
   }
   if (job.exists() && kube::Annotation(job.pod, kLabelResolves) != question.digest) {
     TRY(jobs_.Delete(job));

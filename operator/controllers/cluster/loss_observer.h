@@ -11,8 +11,10 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "foundation/base/mutex.h"
+#include "operator/api/backup_kinds.h"
 #include "operator/cluster/plan/view.h"
 #include "operator/controllers/backup/job_runner.h"
 
@@ -23,19 +25,27 @@ class LossObserver {
   LossObserver(kube::Reader& cached, backup::JobRunner jobs)
       : cached_(cached), jobs_(std::move(jobs)) {}
 
-  // Empty unless the cluster has a loss (plan::LossOf). `reader` is used for the EtcdRestores.
+  // Empty unless the cluster has a loss (plan::NeedsStores). `reader` is used for the EtcdRestores.
   Result<plan::LossFacts> Observe(const plan::View& view, kube::Reader& reader);
   void Forget(const kube::ObjectRef& cluster);
 
  private:
+  struct Subject {
+    std::string pod;
+    std::string store;
+    std::string folder;
+    std::string uids{};  // empty: every cluster that has had the folder's name
+  };
   struct Question {
     std::string digest;  // of everything that would change the answer
     api::Time since;     // when it was first asked, or last answered
     std::optional<backup_contract::Resolution> answer{};
   };
-  using Questions = std::map<std::string, Question>;  // by store
+  using Questions = std::map<std::string, Question>;  // by the name of the pod
 
-  Status Ask(const plan::View& view, const std::string& store, Question& question);
+  Result<std::vector<Subject>> FindSubjects(const plan::View& view,
+                                            const std::vector<api::EtcdBackup>& backups);
+  Status Ask(const plan::View& view, const Subject& subject, Question& question);
   Status DeleteJobs(const api::EtcdCluster& cluster);
 
   kube::Reader& cached_;

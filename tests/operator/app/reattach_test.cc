@@ -57,20 +57,20 @@ class ReattachTest : public testing::Test {
     spec["bootstrap"] = bootstrap;
     scene_.Put(resources::kEtcdClusters, "a", spec);
   }
-  void RestoreInPlace() {
-    scene_.Put(resources::kEtcdRestores, "back",
+  void RestoreInPlace(const std::string& name = "back") {
+    scene_.Put(resources::kEtcdRestores, name,
                {{"clusterRef", {{"name", "a"}}},
                 {"source", {{"backupRef", {{"name", "monday"}}}}},
                 {"safetyBackup", {{"policy", "Skip"}}}});
     const auto phase = [&] {
-      return kube::Text(scene_.Get(resources::kEtcdRestores, "back"), "/status/phase");
+      return kube::Text(scene_.Get(resources::kEtcdRestores, name), "/status/phase");
     };
     ASSERT_TRUE(scene_.Until([&] { return phase() == "AwaitingApproval"; }))
         << scene_.Diagnostics();
-    scene_.api.Mutate(resources::kEtcdRestores, {"default", "back"}, [](Json& restore) {
+    scene_.api.Mutate(resources::kEtcdRestores, {"default", name}, [](Json& restore) {
       restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
     });
-    ASSERT_TRUE(scene_.Until([&] { return phase() == "Completed" && scene_.Settled(1); }))
+    ASSERT_TRUE(scene_.Until([&] { return phase() == "Completed" && scene_.Settled(ids_.size()); }))
         << scene_.Diagnostics();
   }
   void ExpectSameMembers() {
@@ -86,6 +86,28 @@ class ReattachTest : public testing::Test {
         EXPECT_EQ(kube::ControllerUid(object), uid) << resource.kind << " " << kube::Name(object);
       }
     }
+  }
+  void RemovePvcs(const std::map<std::string, std::uint64_t>& members, std::size_t keep = 0) {
+    std::size_t left = members.size();
+    for (const auto& [name, id] : members) {
+      if (left-- > keep)
+        scene_.api.Remove(resources::kPersistentVolumeClaims, {"default", api::VolumeName(name)});
+    }
+  }
+  void Approve(const std::string& action) {
+    std::string id;
+    ASSERT_TRUE(scene_.Until(
+        [&] {
+          const Json status = scene_.Cluster().value("status", Json::object());
+          for (const Json& choice : status.value("choices", Json::array())) {
+            if (choice["action"] == action) id = kube::Text(choice, "/id");
+          }
+          return !id.empty();
+        },
+        200))
+        << scene_.Diagnostics();
+    EXPECT_EQ(scene_.Condition("Stalled"), "True");
+    scene_.Annotate("quorate.dev/approve", id);
   }
   std::string Message() const { return kube::Text(scene_.Cluster(), "/status/message"); }
 
@@ -264,12 +286,110 @@ TEST_F(ReattachTest, PvcsThatWereKeptForAnUndoAreNotAdopted) {
   scene_.api.Remove(resources::kPersistentVolumeClaims, {"default", current});
   ApplyFromGit({{"adoptIfPresent", true}});
   scene_.Pass(30);
-  EXPECT_THAT(Message(), HasSubstr("data that a restore has replaced (" + kept + ")"));
+  EXPECT_THAT(Message(), HasSubstr("may lack the newest data (" + kept + ")"));
   EXPECT_THAT(scene_.Names(resources::kEtcdMembers), IsEmpty());
   scene_.ChangeSpec([&](Json& spec) { spec["bootstrap"].update(from_monday_); });
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
   const Json claim = scene_.Get(resources::kPersistentVolumeClaims, kept);
   EXPECT_NE(kube::Annotation(claim, api::kAnnotationKeptFor), "");
+}
+
+TEST_F(ReattachTest, PvcsThatWereKeptForAnUndoCanBeChosen) {
+  Create(3);
+  RestoreInPlace();
+  const auto current = scene_.Ids();
+  DeleteCluster();
+  RemovePvcs(current);
+  ApplyFromGit(Json::object());
+  Approve("Adopt");
+  ExpectSameMembers();
+}
+
+// The operator knew only of the adopted member, and waited for ever for it to elect itself.
+TEST_F(ReattachTest, AMinorityOfThePvcsIsALostQuorumWithTheUsualChoices) {
+  Create(3);
+  DeleteCluster();
+  RemovePvcs(ids_, /*keep=*/1);
+  ApplyFromGit({{"adopt", true}});
+  Approve("Recover");
+  EXPECT_THAT(Message(), HasSubstr("1 of 3 voters"));
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  EXPECT_TRUE(scene_.Ids().contains(ids_.rbegin()->first));
+  EXPECT_EQ(scene_.Violations(), "");
+}
+
+TEST_F(ReattachTest, AMajorityOfThePvcsReplacesTheMissingMember) {
+  Create(3);
+  DeleteCluster();
+  RemovePvcs(ids_, /*keep=*/2);
+  ApplyFromGit({{"adopt", true}});
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  EXPECT_EQ(scene_.Violations(), "");
+}
+
+class LatePvcsTest : public ReattachTest {
+ protected:
+  // One of three PVCs is there when the cluster is created again.
+  void SetUp() override {
+    Create(3);
+    DeleteCluster();
+    late_ = SaveObjects(scene_);
+    std::erase_if(late_, [&](const SavedObject& one) {
+      const std::string member = kube::Label(one.object, api::kLabelMember);
+      return member.empty() || member == ids_.begin()->first;
+    });
+    RemoveObjects(scene_, late_);
+    ApplyFromGit({{"adopt", true}});
+    ASSERT_TRUE(scene_.Until([&] { return scene_.Condition("Stalled") == "True"; }));
+  }
+
+  SavedObjects late_;
+};
+
+TEST_F(LatePvcsTest, EndTheWait) {
+  RestoreObjects(scene_, late_);
+  ExpectSameMembers();
+}
+
+TEST_F(LatePvcsTest, AreSetAsideAfterARecovery) {
+  Approve("Recover");
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  RestoreObjects(scene_, late_);
+  scene_.Pass(20);
+  ASSERT_EQ(late_.size(), 2U);
+  for (const SavedObject& one : late_) {
+    const Json claim = scene_.Get(one.resource, kube::Name(one.object));
+    EXPECT_NE(kube::Annotation(claim, api::kAnnotationRetained), "");
+    EXPECT_EQ(kube::Annotation(claim, api::kAnnotationLastMember), "false");
+  }
+}
+
+TEST_F(ReattachTest, PvcsThatALaterClusterDidNotUseNeedAnApproval) {
+  Create(1);
+  DeleteCluster();
+  ApplyFromGit({{"adopt", false}});
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
+  const auto later = scene_.Ids();
+  DeleteCluster();
+  RemovePvcs(later);
+  ApplyFromGit({{"adopt", true}});
+  Approve("Adopt");
+  ExpectSameMembers();
+}
+
+// The old annotations name the cluster that the second restore replaced, which looked like an undo.
+TEST_F(ReattachTest, OldAnnotationsDoNotTakeBackPvcsThatWereKeptForAnUndo) {
+  Create(1);
+  RestoreInPlace();
+  Remember();
+  RestoreInPlace("again");
+  const auto current = scene_.Ids();
+  DeleteCluster();
+  RemovePvcs(current);
+  RestoreObjects(scene_, {{resources::kEtcdClusters, SavedCluster()}});
+  scene_.Pass(150);
+  EXPECT_THAT(scene_.Names(resources::kEtcdMembers), IsEmpty());
+  EXPECT_EQ(scene_.Condition("Stalled"), "True");
 }
 
 class ReattachAfterRecoveryTest : public ReattachTest {

@@ -1,20 +1,19 @@
-// Adopt: a new EtcdCluster finds PVCs that an earlier cluster with this name left behind. Starting
-// empty or from a backup would ignore newer data, so spec.bootstrap.adopt must say what the user
-// wants. This rule runs before IdentityConflict.
+// Adopt: a new EtcdCluster has earlier data, on PVCs or in a backup store. That is the same
+// decision as after a loss, with the same choices (operator/cluster/plan/choices.h). The first one
+// is taken without an approval if spec.bootstrap asks for its kind and nothing known is newer.
 //
-// To adopt the PVCs, the cluster takes over their identity, so that the remaining Secrets and
-// Services become its own too. If it already has objects of its own, the PVCs are relabelled
-// instead. Then the old cluster ID is recorded, and the cluster counts as bootstrapped:
-// RecordLostSlot (FinishInFlight) and RecreatePod restart its members under their old names.
-//
-// PVCs of members that were removed before the cluster was deleted are not touched. PVCs that a
-// restore kept for its undo hold the data that the user replaced, so they are not adopted either.
+// To adopt PVCs, the cluster takes over their identity, so that the remaining Secrets and Services
+// become its own too. If it already has objects of its own, the PVCs are relabelled instead. Then
+// the old cluster ID is recorded, and the cluster counts as bootstrapped: FinishInFlight and
+// RecreatePod restart its members under their old names. If they are too few, that is an ordinary
+// loss of quorum.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
 #include "operator/api/cluster_defaults.h"
-#include "operator/api/names.h"
-#include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/choices.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -22,29 +21,11 @@ namespace {
 
 constexpr PlanMaker kAdopt{"adopt volumes", api::Operation::kBootstrap};
 
-// PVCs that are already adopted stay among the candidates, so that every pass chooses the same set.
-Volumes VolumesToAdopt(const View& view) {
-  Volumes candidates = KeptVolumes(view);
-  for (const VolumeFacts* volume : OwnVolumes(view)) {
-    if (!IsPast(view.desired().history.last_restore, volume->cluster_id))
-      candidates.push_back(volume);
-  }
-  return VolumesOfLastMembers(std::move(candidates));
-}
-
 bool NeedsAdoption(const View& view, const VolumeFacts& volume) {
   return volume.retained || std::ranges::count(KeptVolumes(view), &volume) > 0;
 }
 
-// An approved undo that has lost the record of its cluster ID does want such volumes.
-bool HoldReplacedData(const View& view, const Volumes& volumes) {
-  const bool undoing = !view.desired().history.last_restore.restore.empty();
-  return !undoing && std::ranges::any_of(volumes, [](const VolumeFacts* volume) {
-    return !volume->kept_for.empty();
-  });
-}
-
-// Returns why these volumes cannot be adopted as one cluster, or "" if they can.
+// Returns why no member can start on these volumes, or "" if they can.
 std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
   const bool encrypted = api::IsEncrypted(view.spec());
   for (const VolumeFacts* volume : volumes) {
@@ -52,10 +33,6 @@ std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
       return "spec.bootstrap.restore with a backup, and adopt: false, because PVC " + volume->name +
              " comes from namespace " + volume->origin +
              " and its member would contact its peers there";
-    }
-    if (volume->cluster_id != volumes.front()->cluster_id) {
-      return "the PVCs of only one cluster to remain: " + NamesOf(volumes) +
-             " belong to several clusters";
     }
     if (volume->encrypted != encrypted) {
       return std::string("spec.tls.mode to be ") + (volume->encrypted ? "SelfSigned" : "None") +
@@ -65,6 +42,16 @@ std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
   return "";
 }
 
+// With the identity, every PVC that has it and is not retained would get a member.
+bool MayTakeIdentityOf(const View& view, const VolumeFacts& volume) {
+  const IdentityFacts& identity = view.observed().identity;
+  if (identity.state != api::IdentityState::kUnrecorded || identity.has_objects) return false;
+  return std::ranges::none_of(view.observed().kept_volumes, [&](const VolumeFacts& other) {
+    return other.identity == volume.identity && !other.retained &&
+           other.cluster_id != volume.cluster_id;
+  });
+}
+
 Verdict TakeOver(const View& view, const Volumes& volumes) {
   if (const std::string obstacle = ObstacleToAdoption(view, volumes); !obstacle.empty()) {
     return kAdopt.Stop("the cluster is to adopt the PVCs of an earlier one", obstacle);
@@ -72,10 +59,8 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
   const VolumeFacts& first = *volumes.front();
   const std::string why = "the cluster is adopting the data of an earlier cluster with this name";
   const std::vector<std::string> then = {"LatchClusterId " + first.cluster_id};
-  const IdentityFacts& identity = view.observed().identity;
-  if (identity.state == api::IdentityState::kUnrecorded && !identity.has_objects) {
+  if (MayTakeIdentityOf(view, first))
     return kAdopt.Act(RecordIdentity{first.identity}, "", why, then);
-  }
   for (const VolumeFacts* volume : volumes) {
     if (!NeedsAdoption(view, *volume)) continue;
     return kAdopt.Act(AdoptVolume{volume->name, volume->uid}, volume->member, why, then);
@@ -85,36 +70,70 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
                     "the volumes are adopted; the cluster ID is " + ToHex(id.value) + " again");
 }
 
+bool NeedsNoApproval(const View& view, const api::Choice& first) {
+  if (!first.warning.empty()) return false;
+  if (first.action == api::ChoiceAction::kAdopt) return AsksForAdoption(view);
+  return AsksForNewestState(view) && first.store == view.observed().restore.store_name;
+}
+
+Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
+  if (sets.empty()) {
+    Plan stop = kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
+                            "such a PVC, or spec.bootstrap.adopt to be false");
+    if (IsAskingStores(view)) stop.look_again = view.now() + std::chrono::seconds(1);
+    return LossChoices(view).empty() ? stop : OfferChoices(view, stop);
+  }
+  const std::string names = " (" + NamesOf(sets.front().volumes) + ")";
+  const bool restores = view.spec().bootstrap && view.spec().bootstrap->restore;
+  const std::string decline = restores ? "false uses spec.bootstrap.restore" : "false starts empty";
+  if (!AsksForAdoption(view) && !sets.front().IsOutdated()) {
+    return OfferChoices(
+        view, kAdopt.Stop("the data of an earlier cluster with this name still exists" + names +
+                              "; spec.bootstrap.adopt: true uses it, and " + decline,
+                          ""));
+  }
+  const std::string why = "the remaining PVCs may lack the newest data" + names;
+  // The answers may make an approval unnecessary, so the cluster is not stalled yet.
+  if (IsAskingStores(view)) return OfferChoices(view, kAdopt.Wait<WaitingExclusively>("", why, ""));
+  return OfferChoices(view, kAdopt.Stop(why + "; spec.bootstrap.adopt: " + decline, ""));
+}
+
+// The first member keeps trying meanwhile, so fixing the cause works too.
+Verdict OfferOtherSources(const View& view) {
+  if (Verdict chosen = TotalLoss(view)) return chosen;
+  if (!IsAskingStores(view) && LossChoices(view).empty()) return std::nullopt;  // see FailedRestore
+  constexpr PlanMaker kPlans{"choose the data", api::Operation::kRestore};
+  const std::string why =
+      "the newest state cannot be restored (" + FailureOfSeed(view).value_or("") + ")";
+  return OfferChoices(view, IsAskingStores(view) ? kPlans.Wait("", why, "")
+                                                 : kPlans.Wait<WaitingForUser>("", why, ""));
+}
+
 }  // namespace
 
 Verdict Adopt(const View& view) {
-  const bool is_new = !view.formed() && view.observed().slots.empty();
-  if (!is_new || view.desired().deleted()) return std::nullopt;
-  if (view.desired().history.last_restore.source) return std::nullopt;  // an approved EtcdRestore
-  const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
-  if (bootstrap.migrate_from || bootstrap.adopt == false) return std::nullopt;
-  const Volumes volumes = VolumesToAdopt(view);
-  if (volumes.empty()) {
-    if (!bootstrap.adopt || bootstrap.restore) return std::nullopt;
-    return kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
-                       "such a PVC, or spec.bootstrap.adopt to be false");
+  if (view.formed()) return std::nullopt;
+  if (LossOf(view) == Loss::kFailedBootstrap) return OfferOtherSources(view);
+  if (!HasEarlierData(view)) return std::nullopt;
+  const std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  if (const VolumeSet* const approved = FindApprovedSet(view, sets))
+    return TakeOver(view, approved->volumes);
+  if (const auto& order = view.desired().history.order)
+    return kAdopt.Wait<WaitingExclusively>("", "a restore is approved",
+                                           "EtcdRestore " + order->name + " to start");
+  if (Verdict restore = TotalLoss(view)) {
+    if (restore->Is<Waiting>()) restore->outcome = WaitingExclusively();
+    if (restore->Is<WaitingForUser>()) restore->outcome = Blocked();
+    return restore;
   }
-  if (HoldReplacedData(view, volumes)) {
-    if (bootstrap.restore) return std::nullopt;
-    return kAdopt.Stop(
-        "the remaining PVCs hold data that a restore has replaced (" + NamesOf(volumes) + ")",
-        "spec.bootstrap.restore, to restore a backup; or the annotation " +
-            std::string(api::kAnnotationKeptFor) +
-            " to be removed from these PVCs, to adopt their old data; or spec.bootstrap.adopt to "
-            "be false, to start empty");
+  const std::vector<api::Choice> choices = LossChoices(view);
+  if (!choices.empty() && NeedsNoApproval(view, choices.front())) {
+    for (const VolumeSet& set : sets) {
+      if (AdoptionIdOf(view, set) == choices.front().id) return TakeOver(view, set.volumes);
+    }
+    return std::nullopt;  // Bootstrap restores it
   }
-  if (bootstrap.adopt || bootstrap.adopt_if_present == true) return TakeOver(view, volumes);
-  const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };
-  if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // left to IdentityConflict
-  return kAdopt.Stop(
-      "the data of an earlier cluster with this name still exists (" + NamesOf(volumes) + ")",
-      std::string("spec.bootstrap.adopt to be true, to use that data, or false, to ") +
-          (bootstrap.restore ? "restore the backup, which may be older" : "start empty"));
+  return AwaitChoice(view, sets);
 }
 
 }  // namespace quorate::op::plan

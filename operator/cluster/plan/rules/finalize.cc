@@ -45,7 +45,10 @@ Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
         "the re-created EtcdCluster is being deleted before it has adopted this PVC");
   }
   if (view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain) {
-    return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
+    // A restore may not have marked all the PVCs that it replaced.
+    const model::LastRestore& last = view.desired().history.last_restore;
+    const std::string kept_for = IsPast(last, volume.cluster_id) ? last.restore : "";
+    return kFinalize.Act(RetainVolume{volume.name, volume.uid, kept_for}, volume.member,
                          "the cluster is being deleted, and storage.reclaim.onDelete is Retain");
   }
   return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,

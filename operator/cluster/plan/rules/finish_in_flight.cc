@@ -152,9 +152,10 @@ Verdict NoteRemovedByHand(const View& view) {
   if (!view.list_known() || !view.formed()) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr || member.leaving || member.listed) continue;
-    const std::string recorded = member.volume() && !member.volume()->member_id.empty()
-                                     ? member.volume()->member_id
-                                     : member.slot->object.status.member_id;
+    std::string recorded = member.volume() && !member.volume()->member_id.empty()
+                               ? member.volume()->member_id
+                               : member.slot->object.status.member_id;
+    if (recorded.empty() && member.missing()) recorded = member.name;
     if (recorded.empty()) continue;
     const PlanMaker plans{kFinishRule, api::Operation::kReplace};
     return plans.Act(MarkLeaving{member.name,
@@ -295,6 +296,7 @@ Verdict FinishReplacing(const View& view) {
 
 Verdict FinishInFlight(const View& view) {
   if (Verdict lost = RecordLostSlot(view, kFinishRule)) return lost;
+  if (Verdict missing = RecordMissingMembers(view, kFinishRule)) return missing;
   if (Verdict removed = NoteRemovedByHand(view)) return removed;
   return AskInOrder(view, {FinishLeaving, FinishReplacing});
 }

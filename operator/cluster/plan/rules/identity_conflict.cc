@@ -2,6 +2,7 @@
 // could start a member on another member's data or split the cluster in two, so nothing is done
 // until a person has looked.
 #include "foundation/base/bytes.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -27,7 +28,10 @@ std::string ConflictOfCluster(const View& view) {
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
     // An approved restore says which data to use. The record lacks what was retained before the
     // EtcdCluster was re-created.
-    if (volume.retained && last_restore.source) continue;
+    const auto& order = view.desired().history.order;
+    if (volume.retained && (last_restore.source || (order && order->source))) continue;
+    // Adopt has ranked it below the backup store.
+    if (volume.retained && !volume.last_member && AsksForNewestState(view)) continue;
     if (!view.formed() && !volume.cluster_id.empty() && !IsPast(last_restore, volume.cluster_id)) {
       conflict = "PVC " + volume.name + " holds data of cluster " + volume.cluster_id +
                  ", but there is no record that this cluster was bootstrapped";

@@ -4,7 +4,8 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
-#include "operator/cluster/plan/rules/verdicts.h"
+#include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/rules/recovery.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -17,6 +18,18 @@ bool IsVolumeOfListed(const View& view, const VolumeFacts& volume) {
     return api::HasPeerUrl(m.listed->peer_urls, view.desired().cluster, volume.member) &&
            (volume.member_id.empty() || volume.member_id == ToHex(m.listed->id.value));
   });
+}
+
+// Returns the name of the slot that a member with these peer URLs had, or "" if it never had one.
+std::string OwnNameOf(const View& view, const std::vector<std::string>& peer_urls) {
+  for (const std::string& url : peer_urls) {
+    const std::size_t scheme = url.find("://");
+    if (scheme == std::string::npos) continue;
+    const std::size_t begin = scheme + 3;
+    const std::string name = url.substr(begin, url.find('.', begin) - begin);
+    if (api::HasPeerUrl({url}, view.desired().cluster, name)) return name;
+  }
+  return "";
 }
 
 }  // namespace
@@ -38,6 +51,36 @@ Verdict RecordLostSlot(const View& view, const char* rule) {
     if (!view.list_known() || listed || pod.terminating) continue;
     return plans.Act(DeletePod{pod.name, pod.uid}, pod.name,
                      "pod " + pod.name + " is not a member and has no EtcdMember");
+  }
+  return std::nullopt;
+}
+
+Verdict RecordListedMembers(const View& view, const PlanMaker& plans) {
+  for (const MemberView& member : view.members()) {
+    if (member.slot != nullptr) continue;
+    const std::string name = OwnNameOf(view, member.listed->peer_urls);
+    if (name.empty()) continue;
+    return plans.Act(CreateSlot{name, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""}, name,
+                     name + " is in the member list, but its volume no longer exists");
+  }
+  return std::nullopt;
+}
+
+Verdict RecordMissingMembers(const View& view, const char* rule) {
+  const PlanMaker plans{rule, api::Operation::kRecreate};
+  if (view.strangers() > 0 && WasAdopted(view)) return RecordListedMembers(view, plans);
+  const std::vector<std::string>& voters = view.observed().identity.known_voters;
+  if (voters.empty() || std::ranges::any_of(view.members(), IsLeftBehind)) return std::nullopt;
+  // A member that is still starting may have a newer list, and a quorum will give the true one.
+  const QuorumAssessment quorum = AssessQuorum(view);
+  if (!quorum.undecided.empty() ||
+      quorum.answering >= View::Quorum(static_cast<int>(voters.size())))
+    return std::nullopt;
+  for (const std::string& url : voters) {
+    const std::string name = OwnNameOf(view, {url});
+    if (name.empty() || std::ranges::count(view.members(), name, &MemberView::name) > 0) continue;
+    return plans.Act(CreateSlot{name, api::JoinMode::kLearner, api::SlotReason::kRecovery, ""},
+                     name, name + " is a voter, but its PVC was not among the adopted ones");
   }
   return std::nullopt;
 }

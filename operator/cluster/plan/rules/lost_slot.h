@@ -6,12 +6,18 @@
 // Thread: pure.
 #pragma once
 
-#include "operator/cluster/plan/rules/rules.h"
+#include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/cluster/plan/view.h"
 
 namespace quorate::op::plan {
 
 // Also deletes pods that belong to no member. The plan names `rule` as its rule.
 Verdict RecordLostSlot(const View& view, const char* rule);
+
+// Gives a listed member whose PVC is gone its slot back, so that ReplaceFailed replaces it.
+Verdict RecordListedMembers(const View& view, const PlanMaker& plans);
+// The same after an adoption, also if the adopted members are no quorum. The missing voters then
+// count as lost, so the usual choices are offered.
+Verdict RecordMissingMembers(const View& view, const char* rule);
 
 }  // namespace quorate::op::plan

@@ -11,6 +11,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
@@ -72,7 +73,10 @@ Verdict AwaitObjects(const View& view) {
 // The EtcdCluster comes from a backup that is older than an in-place restore, so its annotations
 // name the cluster that the restore replaced.
 Verdict StopAtNewerData(const View& view) {
-  const Volumes last = VolumesOfLastMembers(OwnVolumes(view));
+  Volumes last;
+  for (const VolumeSet& set : FindVolumeSets(view, OwnVolumes(view))) {
+    if (!set.IsOutdated()) last.insert(last.end(), set.volumes.begin(), set.volumes.end());
+  }
   const auto is_known = [&](const VolumeFacts* volume) {
     return HoldsOurData(view, *volume) ||
            (!volume->retained && IsPast(view.desired().history.last_restore, volume->cluster_id));
@@ -88,6 +92,12 @@ Verdict StopAtNewerData(const View& view) {
 Verdict ReattachVolume(const View& view) {
   const VolumeFacts* volume = FindDetachedVolume(view);
   if (volume == nullptr) return std::nullopt;
+  const auto& former = view.desired().history.old_members.volumes;
+  if (std::ranges::count(former, volume->member, &model::FormerVolume::member) > 0) {
+    return kReattach.Act(
+        RetainVolume{volume->name, volume->uid}, volume->member,
+        "PVC " + volume->name + " is back, but the cluster was recovered without it");
+  }
   return kReattach.Act(AdoptVolume{volume->name, volume->uid}, volume->member,
                        "PVC " + volume->name + " holds data of this cluster");
 }
@@ -145,6 +155,7 @@ Verdict DropStaleMember(const View& view) {
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
     if (volume == nullptr || !volume->retained || member.leaving || member.listed) continue;
+    if (member.missing()) continue;
     const std::string why = "its EtcdMember was restored, but its PVC shows that it was removed";
     return kReattach.Act(MarkLeaving{member.name, api::SlotReason::kRemovedByHand, why, {}},
                          member.name, member.name + " is no longer a member: " + why);
@@ -152,12 +163,13 @@ Verdict DropStaleMember(const View& view) {
   return std::nullopt;
 }
 
-// A bootstrapped cluster never starts empty. If members are recorded, QuorumLost or TotalLoss
-// reports the problem instead.
+// A bootstrapped cluster never starts empty. If members are recorded, or a backup exists,
+// QuorumLost or TotalLoss reports the problem instead.
 Verdict ReportMissingData(const View& view) {
   const bool migrates = view.spec().bootstrap && view.spec().bootstrap->migrate_from;
   if (!view.formed() || view.list_known() || view.voters() > 0 || migrates) return std::nullopt;
   if (view.desired().history.order || CountVolumesInUse(view) > 0) return std::nullopt;
+  if (IsAskingStores(view) || !LossChoices(view).empty()) return std::nullopt;
   return kReattachBlocked.Wait<WaitingForUser>(
       "", "no PVC with the data of etcd cluster " + ToHex(view.cluster_id().value) + " is in use",
       "its PVCs to be restored, or an EtcdRestore from a backup; to start a new cluster instead, "

@@ -13,7 +13,6 @@
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
-#include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/lost_slot.h"
@@ -22,6 +21,7 @@
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/model/encryption.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -224,12 +224,23 @@ Verdict AcceptOldPeerUrls(const View& view, const VolumeFacts& volume) {
       {"AdoptVolume"});
 }
 
+// A re-created EtcdCluster may have the annotations from before a restore. They name the cluster
+// that the restore replaced, although nobody has asked for an undo.
+bool IsKeptForUnknownRestore(const View& view, const VolumeFacts& volume) {
+  const model::History& history = view.desired().history;
+  if (view.desired().identity() == view.desired().uid()) return false;
+  const std::optional<Time> undone = model::BranchTimeOf(history);
+  return history.last_restore.source || (undone && volume.kept_since > undone);
+}
+
 // Retains the volumes of the replaced cluster, then adopts the volumes that an undo uses again.
 Verdict SettleVolumes(const View& view) {
   const model::LastRestore& current = view.desired().history.last_restore;
   const std::string id = ToHex(view.cluster_id().value);
   const auto& volumes = view.observed().stray_volumes;
-  const auto serves_again = [&](const VolumeFacts& volume) { return CanServeAgain(volume, id); };
+  const auto serves_again = [&](const VolumeFacts& volume) {
+    return CanServeAgain(volume, id) && !IsKeptForUnknownRestore(view, volume);
+  };
   const auto next = std::ranges::find_if(volumes, serves_again);
   const bool begins = !view.formed() && view.observed().slots.empty();
   for (const VolumeFacts& volume : volumes) {
@@ -256,32 +267,6 @@ Verdict SettleVolumes(const View& view) {
                              {"CreateSlot " + next->member, "CreatePod " + next->member});
 }
 
-// Returns the name of the slot that a listed member had, or "" if it never had one.
-std::string OwnNameOf(const View& view, const ListedMember& listed) {
-  for (const std::string& url : listed.peer_urls) {
-    const std::size_t scheme = url.find("://");
-    if (scheme == std::string::npos) continue;
-    const std::size_t begin = scheme + 3;
-    const std::string name = url.substr(begin, url.find('.', begin) - begin);
-    if (api::HasPeerUrl({url}, view.desired().cluster, name)) return name;
-  }
-  return "";
-}
-
-// A member whose volume is lost also gets its slot back, so that ReplaceFailed replaces it.
-Verdict RecordMembers(const View& view) {
-  if (view.desired().history.last_restore.source || !view.list_known()) return std::nullopt;
-  for (const MemberView& member : view.members()) {
-    if (member.slot != nullptr) continue;
-    const std::string name = OwnNameOf(view, *member.listed);
-    if (name.empty()) continue;
-    return kRestoreInPlace.Act(
-        CreateSlot{name, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""}, name,
-        name + " was a member before the last restore, and its volume no longer exists");
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 Verdict RestoreInPlace(const View& view) {
@@ -292,7 +277,8 @@ Verdict RestoreInPlace(const View& view) {
   if (Verdict back = Reinstate(view, "the restore was cancelled")) return back;
   if (!restored) return std::nullopt;
   if (Verdict volumes = SettleVolumes(view)) return volumes;
-  return RecordMembers(view);
+  return desired.history.last_restore.source ? std::nullopt
+                                             : RecordListedMembers(view, kRestoreInPlace);
 }
 
 }  // namespace quorate::op::plan

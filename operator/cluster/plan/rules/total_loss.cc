@@ -8,11 +8,13 @@
 // data that another image may read, or from a machine whose Node object is gone.
 #include <algorithm>
 
+#include "foundation/base/bytes.h"
 #include "operator/api/truncated_name.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/verdicts.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -44,7 +46,7 @@ const api::EtcdRestore* FindRunningRestore(const View& view) {
 }
 
 bool MayRestoreAutomatically(const View& view, const api::Choice& first) {
-  if (view.spec().repair.total_loss != api::Automation::kAuto) return false;
+  if (view.spec().repair.total_loss != api::Automation::kAuto || view.voters() == 0) return false;
   if (view.desired().cluster.status.backup.last_verified_name.empty()) return false;
   if (view.desired().history.last_restore.name == AutomaticRestoreName(view)) return false;
   for (const StoreAnswer& answer : view.observed().loss.stores) {
@@ -75,20 +77,35 @@ std::optional<StartRestore> ChosenRestore(const View& view, Loss loss) {
   return MakeStartRestore(AutomaticRestoreName(view), choices.front());
 }
 
+// A later restore that failed its test restore has left no trace in the history.
+std::string DescribeLastFailure(const View& view) {
+  const model::LastRestore& last = view.desired().history.last_restore;
+  std::string text = "EtcdRestore " + last.name + " has failed: " + last.failure;
+  std::optional<Time> newest = model::BranchTimeOf(view.desired().history);
+  for (const api::EtcdRestore& restore : view.observed().loss.restores) {
+    if (restore.status.phase != api::RestorePhase::kFailed || restore.meta.uid == last.restore ||
+        restore.spec.mode != api::RestoreMode::kInPlace || restore.meta.created <= newest)
+      continue;
+    newest = restore.meta.created;
+    text = "EtcdRestore " + restore.meta.name + " has failed: " + restore.status.message;
+  }
+  return text;
+}
+
 std::string DescribeCause(const View& view, Loss loss) {
   if (loss == Loss::kQuorum) return "quorum is permanently lost, and a restore was chosen";
-  if (loss == Loss::kAllVolumes) return "the volumes of all members are lost, including their data";
-  const model::LastRestore& last = view.desired().history.last_restore;
-  return "EtcdRestore " + last.name + " has failed: " + last.failure;
+  if (loss != Loss::kAllVolumes) return "a restore was chosen";
+  if (view.voters() > 0) return "the volumes of all members are lost, including their data";
+  return "no PVC with the data of etcd cluster " + ToHex(view.cluster_id().value) + " is in use";
 }
 
 }  // namespace
 
 Verdict TotalLoss(const View& view) {
   const std::optional<Loss> loss = LossOf(view);
-  if (!loss) return std::nullopt;
+  if (!loss || view.desired().history.order) return std::nullopt;
   const std::string why = DescribeCause(view, *loss);
-  const PlanMaker& plans = loss == Loss::kFailedRestore ? kRestoreAfterLoss : kTotalLoss;
+  const PlanMaker& plans = view.formed() ? kTotalLoss : kRestoreAfterLoss;
   if (const auto step = ChosenRestore(view, *loss); step && !FindRestore(view, step->restore)) {
     if (!IsLastingLoss(view))
       return plans.WaitBriefly(view, "", why, "30 seconds to confirm the loss");
@@ -99,9 +116,11 @@ Verdict TotalLoss(const View& view) {
                              "EtcdRestore " + running->meta.name + " to complete (" +
                                  std::string(api::Word(running->status.phase)) + ")");
   }
-  if (loss == Loss::kQuorum) return std::nullopt;  // QuorumLost says which members are missing
-  return OfferChoices(
-      view, plans.Wait<WaitingForUser>("", why + "; see docs/troubleshoot/total-data-loss.md", ""));
+  // QuorumLost and Adopt offer the choices of the other losses.
+  if (loss != Loss::kAllVolumes && loss != Loss::kFailedRestore) return std::nullopt;
+  const std::string cause = loss == Loss::kFailedRestore ? DescribeLastFailure(view) : why;
+  return OfferChoices(view, plans.Wait<WaitingForUser>(
+                                "", cause + "; see docs/troubleshoot/total-data-loss.md", ""));
 }
 
 }  // namespace quorate::op::plan

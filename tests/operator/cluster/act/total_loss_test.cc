@@ -125,6 +125,9 @@ TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
   ASSERT_EQ(Choices().size(), 2U) << Message();
   EXPECT_EQ(Choices()[0]["path"], "db/a/tuesday");
   EXPECT_EQ(Choices()[1]["discardedRevisions"], 1);
+  EXPECT_THAT(kube::Text(Choices()[0], "/description"),
+              HasSubstr("(base backup db/a/tuesday). Writes between " + stored_.points[0].time +
+                        " and the outage at "));
   for (const Json& member : cluster_.Status().value("members", Json()))
     EXPECT_EQ(member["phase"], "Unhealthy");
   EXPECT_THAT(Message(), HasSubstr("quorate.dev/approve=" + kube::Text(Choices()[0], "/id")));
@@ -242,7 +245,7 @@ class ArchiveAheadTest : public TotalLossTest {
 TEST_F(ArchiveAheadTest, PolicyAutoWaitsAndTheStatusOffersTheArchive) {
   ASSERT_FALSE(cluster_.IsReady());
   EXPECT_EQ(Choices().at(0)["action"], "Restore");
-  EXPECT_EQ(Choices().at(0)["discardedRevisions"], 0);
+  EXPECT_FALSE(Choices().at(0).contains("discardedRevisions")) << "the lost members may be ahead";
   const std::string name = Approve(Choices().at(0));
   Pass(100);
   EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();

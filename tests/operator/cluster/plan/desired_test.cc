@@ -16,7 +16,7 @@ constexpr const char* kRepository = "quorate.dev/quorate";
 using Change = std::function<void(api::ClusterSpec&)>;
 
 // For a cluster that the first release bootstrapped.
-Desired Want(const Change& change = {}, std::string_view repository = kRepository) {
+Desired Want(const Change& change = {}, const std::string& repository = kRepository) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
   cluster.status.cluster_id = "cafe";

@@ -132,10 +132,14 @@ class Scene {
       if (words[i].first == "encrypted") volume.encrypted = true;
       if (words[i].first == "away") volume.node_gone = true;
       if (words[i].first == "retained") volume.retained = true;
+      if (words[i].first == "last") volume.retained = volume.last_member = true;
+      if (words[i].first == "removed") volume.retained = volume.removed = true;
+      if (words[i].first == "superseded") volume.retained = volume.superseded = true;
+      if (words[i].first == "ago") volume.kept_since = kNow - minutes(Number(words[i].second));
       unlisted = unlisted || words[i].first == "unlisted";
     }
     if (words[0].first == "earlier") {
-      volume.kept_since = kNow - minutes(5);
+      if (volume.retained && !volume.kept_since) volume.kept_since = kNow - minutes(5);
       observed_.kept_volumes.push_back(volume);
       return;
     }
@@ -305,6 +309,9 @@ class Scene {
       slot_.server.reset();
     } else if (word == "pod-stuck") {
       slot_.pod->problem = value;
+    } else if (word == "restore-fails") {
+      slot_.object.spec.join_mode = api::JoinMode::kRestore;
+      slot_.pod->restore.failure_reason = value;
     } else if (word == "store-digest") {
       slot_.pod->store_digest = value;
     } else if (word == "on") {

@@ -39,6 +39,11 @@ bool SceneCluster::Request(const std::string& word, const std::string& value) {
   const Meanings meanings = {
       {"adopt", [&] { bootstrap().adopt = value != "false"; }},
       {"adopt-if-present", [&] { bootstrap().adopt_if_present = true; }},
+      {"newest",
+       [&] {
+         bootstrap().restore.emplace().newest = true;
+         observed_.restore.store_name = "s3";
+       }},
       {"replicas", [&] { cluster.spec.replicas = Number(value); }},
       {"deleted",
        [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
@@ -144,6 +149,15 @@ bool SceneCluster::Record(const std::string& word, const std::string& value) {
          cluster.meta.annotations[std::string(api::kAnnotationEncryption)] +=
              " " + api::FormatTime(kNow - minutes(Number(value)));
        }},
+      {"down-for",  // in seconds; it had three voters
+       [&] {
+         cluster.status.voters = 3;
+         api::Condition& available = cluster.status.conditions.emplace_back();
+         available.type = "Available";
+         available.status = api::ConditionStatus::kFalse;
+         available.last_transition = kNow - std::chrono::seconds(Number(value));
+       }},
+      {"restore-failed", [&] { desired_.history.last_restore.failure = value; }},
       {"ran", [&] { cluster.status.newest_version = value; }},
   };
   return Tell(meanings, word);
@@ -201,6 +215,8 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
        [&] {
          api::EtcdRestore& restore = observed_.loss.restores.emplace_back();
          restore.meta.name = "x-total-loss";
+         restore.meta.created = kNow;
+         restore.status.message = "its own message";
          restore.status.phase = api::FromWord<api::RestorePhase>(value).value();
        }},
       {"opens-in",
@@ -230,19 +246,23 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
   return Tell(meanings, word);
 }
 
-// One store's answer. After a name, ! means verified, ~ abandoned, and ? that newer data lacks its
-// key.
+// One store's answer. After a name, ! means verified, ~ abandoned, | a side of a fork, and ? that
+// newer data lacks its key.
 void SceneCluster::AddRestoreCandidates(const std::string& names) {
   backup_contract::Resolution answer{.newest_revision = 4700};
   std::istringstream words(names);
   for (std::string word; words >> word;) {
     const auto has = [&](char mark) { return word.find(mark) != std::string::npos; };
-    const std::string name = word.substr(0, word.find_first_of("!~?"));
+    const std::string name = word.substr(0, word.find_first_of("!~?|"));
     if (has('!')) desired_.cluster.status.backup.last_verified_name = name;
     if (has('?')) answer = {answer.points, 4800, {{"KeyMissing", "key k2 is missing"}}};
     const auto older = std::ssize(answer.points);
     answer.points.push_back({name, "initial", 4700 - 100 * older,
                              api::FormatTime(kNow - minutes(30 + older)), has('~')});
+    if (has('|')) {
+      answer.points.back().side = "db/x/" + name;
+      answer.obstacle = {"AmbiguousSource", "both went on"};
+    }
     observed_.loss.backups.push_back(name);
   }
   observed_.loss.stores.push_back({"s3", answer});
