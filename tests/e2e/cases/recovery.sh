@@ -63,10 +63,13 @@ ectl orders del /config/ --prefix >/dev/null
 ectl orders put /config/a after >/dev/null
 ectl orders put other after >/dev/null
 wait_archived
-follow backup/restore-keys -e "s/--revision 233/--revision $good/"
-expect_match "the advice of changes" "use --revision $good --timeline" "$(cat "$LOGS/commands.txt")"
+BLOCK=1 follow backup/restore-keys
+advice=$(grep -E "^  --revision $good --timeline [a-z0-9-]+ --only-missing --prefix /config/$" "$LOGS/answer.txt") || fail "changes gave no advice"
+BLOCK=2 follow backup/restore-keys -e "s|--revision 233 .* /config/|$advice|"
 expect_match "the plan" '^  [+] /config/b$' "$(cat "$LOGS/answer.txt")"
 expect_equal "the deleted key" "only in the archive" "$(ectl orders get /config/b --print-value-only)"
+expect_equal "the later write" after "$(ectl orders get /config/a --print-value-only)"
+BLOCK=3 follow backup/restore-keys -e "s/--revision 233/--revision $good/"
 expect_equal "the key" before "$(ectl orders get /config/a --print-value-only)"
 expect_equal "another key" after "$(ectl orders get other --print-value-only)"
 
@@ -121,7 +124,7 @@ damage "${others[0]}"
 destroy "${others[1]}"
 pause false
 wait_for "the status offers the archive, and then the surviving member" 180 offers orders '[.[:2][].action] == ["Restore", "Recover"]'
-expect_equal "the choices" "offsite $((stale + 1)) 0, $survivor $stale 1" \
+expect_equal "the choices" "offsite $((stale + 1)) null, $survivor $stale 1" \
   "$(offered '.[:2] | map("\(.store // .member) \(.revision) \(.discardedRevisions)") | join(", ")')"
 refuses "the plugin's proposal, without a terminal" "--yes --choice $(offered '.[0].id')" quorate approve orders </dev/null
 tell "status: $(status_of orders .status.message)"
@@ -144,7 +147,7 @@ wait_for "no backup is running" 180 backups_have_ended
 wait_for "the archive continues from the backup" 180 archive_reaches "$(date -u +%FT%TZ)"
 # shellcheck disable=SC2046  # one word for each pod
 destroy $(member_pods orders)
-wait_for "the status offers a restore" 180 offers orders '.[0] | .action == "Restore" and .discardedRevisions == 0'
+wait_for "the status offers a restore" 180 offers orders '.[0] | .action == "Restore" and .discardedRevisions == null'
 tell "status: $(status_of orders .status.message)"
 segment=$(s3_keys | grep -E "/archive/[^/]+/[0-9]{19}-0*$(offered '.[0].revision')-[0-9]+-[0-9]+$") || fail "no segment ends at the offered revision"
 intact=$((10#$(basename "$segment" | cut -d- -f1) - 1))
