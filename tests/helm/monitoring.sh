@@ -42,3 +42,9 @@ while read -r metric; do
   grep -rqF --include='*.cc' --include='*.h' "\"$metric\"" "$ROOT/server" "$ROOT/operator/runtime" ||
     fail "the dashboard asks for $metric, which is not exported"
 done <"$WORK/metrics"
+
+# Whoever gets an alert finds its metric in a panel. The two exceptions only say whether an alert applies.
+grep -oE '\b(etcd|quorate)_[a-z_]+' "$CHART/templates/rules.yaml" | sed 's/_bucket$//' | sort -u |
+  grep -vxE 'quorate_operator_(backup_scheduled|build_info)' >"$WORK/alerted"
+missing=$(comm -23 "$WORK/alerted" "$WORK/metrics")
+[ -z "$missing" ] || fail "alerts use metrics that no panel shows: $missing"
