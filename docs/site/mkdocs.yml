@@ -8,6 +8,7 @@ exclude_docs: |
   /site/
   /generator/
   /build.sh
+  /embed_recordings.py
   /generate_reference.py
 
 theme:
@@ -60,9 +61,11 @@ validation:
 nav:
   - Home: index.md
   - Getting started: getting-started.md
+  - Comparison: comparison.md
   - Operate:
       - operate/index.md
       - Installation: operate/installation.md
+      - operate/production.md
       - Building a release: operate/releases.md
       - Helm chart for a cluster: operate/cluster-chart.md
       - Replacing Bitnami's chart: operate/bitnami.md
@@ -185,6 +188,7 @@ nav:
       - Libraries and dependencies: internals/libraries.md
       - internals/reconcile-loop.md
       - internals/life-of-a-put.md
+      - internals/life-of-a-list.md
       - internals/reads-and-watches.md
       - internals/storage.md
       - internals/queue-sizes.md

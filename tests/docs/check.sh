@@ -25,7 +25,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 cd "$ROOT"
 mapfile -t MANUAL < <(find docs -name '*.md' | sort)
-mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md tests/failure-modes.md)
+mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md tests/failure-modes.md)
 DIFFERENCES=docs/reference/differences.md
 CHECKS=(paths flags options tables words places points commands figures manifests width try secure)
 FOUND=0
@@ -56,8 +56,8 @@ paths() {
       [[ $word =~ ^[A-Za-z0-9_.][A-Za-z0-9_./-]*$ ]] || continue
       case $word in
         build/* | member/* | quorate.dev/* | quorate.invalid/* | app.kubernetes.io/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
-        pods/* | ghcr.io/* | cert-manager.io/*) continue ;;              # names of APIs and registries
-        NAMESPACE/* | db/* | old/*) continue ;;                          # locations in a backup store
+        pods/* | ghcr.io/* | cert-manager.io/* | helm.quorate.dev/*) continue ;;  # names of APIs and registries
+        NAMESPACE/* | db/* | old/* | rehearsal/*) continue ;;            # locations in a backup store
         FORMAT.md | .cc) continue ;;                                     # any of them
         */*) ;;
         *.md | *.txt | *.h | *.cc | *.sh) ;;

@@ -8,8 +8,8 @@
 CHART=$ROOT/helm/quorate-operator
 tidy_up() { [ -z "${PROMETHEUS:-}" ] || kill "$PROMETHEUS" 2>/dev/null || true; }
 render() {
-  "$PARTS/helm" template quorate-operator "$CHART" --namespace quorate-system --set metrics.monitors.enabled=true \
-    --set metrics.rules.enabled=true --set "watchNamespaces={$NS}" --show-only "templates/$1"
+  "$PARTS/helm" template quorate-operator "$CHART" --namespace quorate-system \
+    -f "$ROOT/deploy/examples/production/operator-values.yaml" --set "watchNamespaces={$NS}" --show-only "templates/$1"
 }
 query() { curl -sS --fail --max-time 20 "$URL/api/v1/query" --data-urlencode "query=$1"; }
 has_data() { query "$1" | jq -e 'any(.data.result[]; .value[1] != "NaN")'; }
@@ -55,14 +55,21 @@ has_data_after_a_failed_request() {
   ectl c get key --rev 999999999 || true
   has_data "$1"
 }
+dashboard_queries() {
+  jq -r --arg ns "$NS" '.. | .expr? // empty | gsub("[$]namespace"; $ns) | gsub("[$]cluster"; "c")
+    | gsub("[$]__rate_interval"; "5m")' "$CHART/files/dashboard.json"
+}
 count=0
 while IFS= read -r expression <&3; do
   wait_for "${expression:0:100}" 60 has_data_after_a_failed_request "$expression"
   count=$((count + 1))
-done 3< <(jq -r --arg ns "$NS" '.. | .expr? // empty | gsub("[$]namespace"; $ns) | gsub("[$]cluster"; "c")
-  | gsub("[$]__rate_interval"; "5m")' "$CHART/files/dashboard.json")
+done 3< <(dashboard_queries)
 ((count >= 30)) || fail "only $count queries were found in the dashboard"
 stop_writer
+
+head -c 524288 /dev/zero | ectl c put /tenant/half >/dev/null
+wait_for "the dashboard shows a prefix at half of its quota" 60 has_data \
+  "abs($(dashboard_queries | grep -F quorate_quota_used_bytes) - 0.5) < 0.01"
 
 while read -r metric; do
   wait_for "alerts can use $metric" 60 has_data "$metric"
