@@ -12,23 +12,31 @@ struct RetryRule {
   std::string_view reason;
   Retry backup = Retry::kAlways;
   Retry check = Retry::kAlways;
+  Retry renewal = Retry::kAlways;
   Retry restore = Retry::kAlways;
 };
 
 // Time or a change of the store's settings may cure every other failure.
-constexpr std::array<RetryRule, 7> kRetryRules = {{
+constexpr std::array<RetryRule, 9> kRetryRules = {{
     {.reason = backup_contract::kReasonInvalidArguments,
      .backup = Retry::kNever,
      .restore = Retry::kNever},
     {.reason = backup_contract::kReasonInvalidStore, .backup = Retry::kNever},
     {.reason = backup_contract::kReasonBackupDamaged,
      .check = Retry::kOnce,
+     .renewal = Retry::kOnce,
      .restore = Retry::kOnce},
     // A restore point may only be missing because the archive has not reached it yet.
-    {.reason = backup_contract::kReasonBackupNotFound, .check = Retry::kOnce},
+    {.reason = backup_contract::kReasonBackupNotFound,
+     .check = Retry::kOnce,
+     .renewal = Retry::kOnce},
+    {.reason = backup_contract::kReasonKeyMissing, .renewal = Retry::kOnce},
+    {.reason = backup_contract::kReasonNotEncrypted, .renewal = Retry::kOnce},
     {.reason = backup_contract::kReasonUnsupportedFormat, .restore = Retry::kNever},
     {.reason = backup_contract::kReasonAmbiguousSource, .restore = Retry::kNever},
-    {.reason = backup_contract::kReasonTimelineMismatch, .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonTimelineMismatch,
+     .renewal = Retry::kOnce,
+     .restore = Retry::kNever},
 }};
 
 }  // namespace
@@ -135,6 +143,7 @@ Retry RetryOf(JobKind job, std::string_view reason) {
   const auto rule = std::ranges::find(kRetryRules, reason, &RetryRule::reason);
   if (rule == kRetryRules.end()) return Retry::kAlways;
   if (job == JobKind::kBackup) return rule->backup;
+  if (job == JobKind::kRenewal) return rule->renewal;
   return job == JobKind::kCheck ? rule->check : rule->restore;
 }
 

@@ -49,6 +49,7 @@ bool IsTransient(const Error& error);
 enum class JobKind {
   kBackup,
   kCheck,    // a verification or a copy, whose final failure condemns the backup
+  kRenewal,  // a periodic test restore, whose final failure has the backup verified again
   kRestore,  // of a member or of keys, or the test restore before it
 };
 enum class Retry {

@@ -24,11 +24,6 @@ bool IsObstacleReason(const std::string& reason) {
          reason == contract::kReasonNotEncrypted;
 }
 
-bool BlamesStoredData(const std::string& reason) {
-  return IsObstacleReason(reason) || reason == contract::kReasonBackupDamaged ||
-         reason == contract::kReasonBackupNotFound || reason == contract::kReasonTimelineMismatch;
-}
-
 bool LacksKey(const api::EtcdBackupStore& store, const api::StoreSettings& stored) {
   const auto& encryption = store.spec.encryption;
   if (!encryption) return true;
@@ -128,9 +123,7 @@ JobDecision<api::BackupStatus> DecideRenewal(const RunInput& input, const Restor
     job = {};
   }
   RetryPolicy policy{input.backup.meta.name + kRenewalSuffix};
-  policy.is_final = [](const Attempts& before, const std::string& reason) {
-    return BlamesStoredData(before.reason) && BlamesStoredData(reason);
-  };
+  policy.kind = backup::failure::JobKind::kRenewal;
   const auto step = DecideJob(input, policy, job);
   job = step.status;
   if (const auto report = ReportOf(input.pod); report && job.phase == BackupPhase::kCompleted) {
