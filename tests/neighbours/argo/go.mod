@@ -92,7 +92,7 @@ require (
 	k8s.io/klog/v2 v2.140.0 // indirect
 	k8s.io/kube-aggregator v0.36.1 // indirect
 	k8s.io/kube-openapi v0.0.0-20260821135717-be32def86098 // indirect
-	k8s.io/kubectl v0.37.0 // indirect
+	k8s.io/kubectl v0.36.1 // indirect
 	k8s.io/kubernetes v1.37.3 // indirect
 	k8s.io/utils v0.0.0-20260707023825-cf1189d6abe3 // indirect
 	sigs.k8s.io/json v0.0.0-20250730193827-2d320260d730 // indirect
@@ -108,6 +108,7 @@ require (
 )
 
 // k8s.io/kubernetes asks for v0.0.0 of its own modules. These versions share compiled packages with ../go.mod.
+// The engine does not compile with kubectl 0.37.
 replace (
 	k8s.io/api v0.0.0 => k8s.io/api v0.37.3
 	k8s.io/apiextensions-apiserver v0.0.0 => k8s.io/apiextensions-apiserver v0.37.3
@@ -133,7 +134,7 @@ replace (
 	k8s.io/kube-controller-manager v0.0.0 => k8s.io/kube-controller-manager v0.37.3
 	k8s.io/kube-proxy v0.0.0 => k8s.io/kube-proxy v0.37.3
 	k8s.io/kube-scheduler v0.0.0 => k8s.io/kube-scheduler v0.37.3
-	k8s.io/kubectl v0.0.0 => k8s.io/kubectl v0.37.3
+	k8s.io/kubectl v0.0.0 => k8s.io/kubectl v0.36.1
 	k8s.io/kubelet v0.0.0 => k8s.io/kubelet v0.37.3
 	k8s.io/metrics v0.0.0 => k8s.io/metrics v0.37.3
 	k8s.io/mount-utils v0.0.0 => k8s.io/mount-utils v0.37.3
