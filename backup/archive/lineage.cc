@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "backup/archive/origins.h"
 #include "backup/contract/resolution.h"
@@ -169,7 +170,10 @@ std::vector<ClusterFacts> FactsOfAll(const StoreContents& contents, const std::v
     facts.has_base |= std::ranges::find(origins, head.folder, &Origin::folder) != origins.end();
     facts.is_ahead = snapshot::IsFromTheFuture(head.state.time, now);
   }
-  std::ranges::stable_sort(clusters, {}, &ClusterFacts::begin);
+  // A cluster that is re-created on its volumes archives its timeline from the fork again.
+  std::ranges::stable_sort(clusters, {}, [](const ClusterFacts& cluster) {
+    return std::pair(cluster.begin, cluster.head.state.time);
+  });
   std::set<std::string> seen;
   for (ClusterFacts& cluster : clusters) {
     for (const snapshot::StoredTimeline* timeline : cluster.records) {

@@ -122,13 +122,17 @@ class ClusterFamily {
     EXPECT_EQ(
         std::ranges::count_if(found.points, [](const auto& point) { return !point.side.empty(); }),
         std::ssize(expected));
+    std::set<std::string> offered;
     for (std::size_t i = 0; i < expected.size(); ++i) {
       const backup_contract::RestorePoint& point = found.points.at(i);
-      ASSERT_EQ(point.side, expected[i]->folder());
+      const auto side = std::ranges::find(expected, point.side, &Relative::folder);
+      ASSERT_NE(side, expected.end()) << point.side;
+      EXPECT_TRUE(offered.insert(point.side).second);
+      EXPECT_TRUE(i == 0 || *side != &all.front()) << "the original comes first";
       EXPECT_FALSE(point.abandoned);
       for (const Outcome& outcome :
            {shared.RestorePoint(point), shared.Restore({.newest = true}, point.side)})
-        EXPECT_EQ(outcome.state, expected[i]->state()) << outcome.message;
+        EXPECT_EQ(outcome.state, (*side)->state()) << outcome.message;
     }
   }
   std::vector<const Relative*> NewestOfModel() const {
