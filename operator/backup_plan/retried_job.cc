@@ -52,7 +52,11 @@ JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy
     }
     const auto report = ReportOf(input.pod);
     if (!report) {
-      if (const auto* running = std::get_if<JobRunning>(&input.pod)) job.message = running->problem;
+      const auto* running = std::get_if<JobRunning>(&input.pod);
+      if (running != nullptr) job.message = running->problem;
+      // No watch reports a pull Secret that is created late.
+      if (running != nullptr && !running->started && !running->problem.empty())
+        return {RunAction::kNothing, "", std::move(job), input.now + kBlockedPause};
       return {RunAction::kNothing, "", std::move(job), {}};
     }
     const BackupPhase phase = report->good                           ? BackupPhase::kCompleted
