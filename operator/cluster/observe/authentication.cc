@@ -15,13 +15,14 @@ constexpr auto kConfirmationLife = std::chrono::minutes(1);
 // Hashing a password takes seconds on a member with little CPU.
 constexpr auto kLoginTimeout = std::chrono::seconds(15);
 
+// Returns "" if nothing keeps the operator from enabling it.
 std::string WhyAuthenticationIsOff(const api::EtcdCluster& cluster, const std::string& certificate,
                                    kube::Reader& reader) {
   std::string obstacle = pki::AuthenticationObstacle(cluster, certificate);
   if (!obstacle.empty()) return obstacle;
   const auto root = pki::ReadRootSecret(reader, cluster);
   if (!root.ok()) return root.error().message;
-  return root->problem.empty() ? "the operator is enabling it" : root->problem;
+  return root->problem;
 }
 
 bool IsReady(const api::EtcdCluster& cluster) {
@@ -92,8 +93,9 @@ std::string AuthenticationCheck::Observe(const plan::Desired& desired, etcdclien
            status.error().message;
   }
   Forget(desired.uid());
-  return "spec.auth.enabled is true, but authentication is disabled: " +
-         WhyAuthenticationIsOff(desired.cluster, certificate, reader);
+  const std::string obstacle = WhyAuthenticationIsOff(desired.cluster, certificate, reader);
+  if (obstacle.empty()) return "enabling authentication";
+  return "spec.auth.enabled is true, but authentication is disabled: " + obstacle;
 }
 
 void AuthenticationCheck::Forget(const std::string& cluster_uid) {

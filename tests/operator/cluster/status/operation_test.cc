@@ -156,7 +156,8 @@ class OperationStatusTest : public testing::TestWithParam<int> {
         EXPECT_EQ(status->phase, phase);
         EXPECT_TRUE(status->message.starts_with(operation.message)) << status->message;
         if (phase == "Forming" || phase == "ScalingUp" || phase == "Rolling") {
-          EXPECT_EQ(status->message, operation.message);
+          EXPECT_THAT(status->message.substr(operation.message.size()),
+                      testing::AnyOf("", "; enabling authentication"));
         }
       } else {
         EXPECT_EQ(status->phase, "Ready") << "it waits between two phases";
