@@ -358,8 +358,10 @@ TEST_F(InheritedAnnotationsTest, InternalSecretsGetOnlyThoseThatAdmissionRequire
 
 TEST_F(HelmReleaseTest, ASecondDisruptionBudgetOnTheMembersIsReported) {
   Install({}, {{"replicas", 3}, {"inheritedMetadata", {{"labels", {{"app", "shop"}}}}}});
+  scene_.Put(resources::kPodDisruptionBudgets, "shop", {{"minAvailable", 1}});
   const auto is_reported = [&](const char* selector) {
-    scene_.Put(resources::kPodDisruptionBudgets, "shop", {{"selector", Json::parse(selector)}});
+    scene_.api.Mutate(resources::kPodDisruptionBudgets, {"default", "shop"},
+                      [&](Json& budget) { budget["spec"]["selector"] = Json::parse(selector); });
     scene_.Pass(15);
     return scene_.Condition("DrainHeld") == "True";
   };
@@ -396,6 +398,7 @@ TEST_F(HelmReleaseTest, ReplacingTheClusterDeletesItsNetworkPolicy) {
 }
 
 TEST_F(HelmReleaseTest, ReplacingTheClusterLocksNoPlaintextClientOut) {
+  scene_.amend_answer = [](MemberReport& report) { report.server.serves_both = true; };
   Install({}, {{"auth", nullptr}, {"tls", {{"mode", "None"}}}});
   Upgrade({{"tls", {{"mode", "SelfSigned"}, {"plaintextClients", "Allow"}}}});
   const auto phase = [&] { return kube::Text(scene_.Cluster(), "/status/encryption/phase"); };
