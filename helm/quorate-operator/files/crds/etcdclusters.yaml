@@ -2317,6 +2317,7 @@ spec:
                       description: >-
                         For each REPOSITORY:VERSION that members have run with the operator's tag or digest, that
                         reference. New pods of the version use it, unless spec.image has a tag or digest.
+                      maxProperties: 8
                       additionalProperties:
                         type: string
                     restoreSource:
