@@ -292,6 +292,37 @@ TEST_F(RealSchemaTest, ATaskHasExactlyOneActionAndIsImmutable) {
   EXPECT_THAT(changed.error().message, HasSubstr("a task cannot be changed"));
 }
 
+// The operator has no check of its own for these edits.
+TEST_F(RealSchemaTest, NoObjectCanBeMovedToAnotherCluster) {
+  const auto edit = [](const kube::Resource& kind, const Json& spec, const Json& change) {
+    EXPECT_TRUE(test::WaitFor([&] { return client_->ListAll(kind, "", {}).ok(); }));
+    Json object = kube::MakeObject(kind, {"default", "moved"});
+    object["spec"] = spec;
+    const auto made = client_->Create(kind, object);
+    EXPECT_TRUE(made.ok()) << made.error().message;
+    const auto changed =
+        client_->Patch(kind, kube::RefOf(object), kube::PatchType::kMerge, {{"spec", change}}, {});
+    return changed.ok() ? "" : changed.error().message;
+  };
+  const Json in_a = {{"clusterRef", {{"name", "a"}}}};
+  const Json in_b = {{"clusterRef", {{"name", "b"}}}};
+  Json backup = in_a;
+  backup["storeRef"]["name"] = "s";
+  Json restore = in_a;
+  restore["undo"] = true;
+  const Json member = {{"clusterName", "a"},
+                       {"clusterUID", "u"},
+                       {"joinMode", "Seed"},
+                       {"reason", "Bootstrap"},
+                       {"storageSize", "1Gi"}};
+  const auto is_refused = HasSubstr("cannot be changed");
+  EXPECT_THAT(edit(resources::kEtcdUsers, in_a, in_b), is_refused);
+  EXPECT_THAT(edit(resources::kEtcdRoles, in_a, in_b), is_refused);
+  EXPECT_THAT(edit(resources::kEtcdBackups, backup, in_b), is_refused);
+  EXPECT_THAT(edit(resources::kEtcdRestores, restore, in_b), is_refused);
+  EXPECT_THAT(edit(resources::kEtcdMembers, member, {{"clusterName", "b"}}), is_refused);
+}
+
 TEST_F(RealSchemaTest, RepairsCanBeDisabledWithAnUnquotedValue) {
   EXPECT_EQ(Create({{"repair", {{"policy", "Manual"}}}}), "");
   EXPECT_EQ(Create({{"repair", {{"policy", "Off"}}}}), "");

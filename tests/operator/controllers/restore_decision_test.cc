@@ -173,6 +173,14 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
   }
 }
 
+// The ID is the one that the terms and the hash of release 0.4 give.
+TEST(RestoreDecisionTest, AnApprovalFromBeforeAnUpgradeStaysValid) {
+  restore::RestoreInput input = Begin();
+  input.restore.meta.annotations["quorate.dev/approve"] = "plan-qgnbg6kq";
+  input.restore.status.test_restore->approval = "plan-qgnbg6kq";
+  EXPECT_EQ(restore::DecideRestore(input).status.phase, RestorePhase::kSafetyBackup);
+}
+
 TEST(RestoreDecisionTest, ARequestIdDoesNotApproveAnEditedCopy) {
   restore::RestoreInput input = Begin();
   input.restore.meta.annotations["quorate.dev/approve"] = model::RequestIdOf(input.restore);
