@@ -150,7 +150,7 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
   if (!in_place && source.newest.value_or(false))
     set(backup_contract::kNewClusterVariable, desired.ns() + "/" + desired.name());
   // A server from another image may be older, and gets etcd's format, which every release imports.
-  if (container["image"] == desired.reference)
+  if (desired.spec().server == api::ServerKind::kQuorate && container["image"] == desired.reference)
     set(backup_contract::kDatabaseFormatVariable, backup_contract::kQuorateDatabaseFormat);
   set(backup_contract::kStartAboveStoreVariable, "true");
   const model::AccountRecord accounts = model::AccountRecordOf(desired.cluster);

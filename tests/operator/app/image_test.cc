@@ -236,11 +236,13 @@ TEST_F(OperatorImageTest, AnotherRepositoryGetsNeitherTheTagNorTheSecrets) {
 
 class RestoreImageTest : public OperatorImageTest {
  protected:
-  Json RestoringPod(const std::string& version) {
+  Json RestoringPod(const std::string& version, Json spec = Json::object()) {
     RunOperator("quorate:abc");
     PullOnlyIf([](const Json& pod) { return !pod["spec"].contains("initContainers"); });
     const Json source = {{"storeRef", {{"name", "s"}}}, {"path", "default/a"}, {"newest", true}};
-    Create({{"version", version}, {"bootstrap", {{"restore", source}}}});
+    spec["version"] = version;
+    spec["bootstrap"]["restore"] = source;
+    Create(spec);
     EXPECT_EQ(kube::Text(Member(), "/spec/initContainers/0/image"), "quorate:abc");
     return Member();
   }
@@ -248,6 +250,12 @@ class RestoreImageTest : public OperatorImageTest {
 
 TEST_F(RestoreImageTest, TheServersOwnImageRestoresInQuoratesFormat) {
   EXPECT_THAT(RestoringPod(QUORATE_VERSION).dump(), HasSubstr("QUORATE_DATABASE_FORMAT"));
+}
+
+TEST_F(RestoreImageTest, EtcdGetsItsOwnFormatEvenFromAnImageWithBothServers) {
+  const Json etcd = {{"server", "Etcd"}, {"image", {{"repository", "quorate"}, {"tag", "abc"}}}};
+  EXPECT_THAT(RestoringPod("3.6.4", etcd).dump(),
+              testing::Not(HasSubstr("QUORATE_DATABASE_FORMAT")));
 }
 
 TEST_F(RestoreImageTest, AnOlderServerGetsEtcdsFormat) {
