@@ -5,6 +5,7 @@
 #include "backup/archive/archive_catalog.h"
 #include "backup/codec/keys.h"
 #include "backup/contract/failure.h"
+#include "foundation/base/bytes.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -20,6 +21,11 @@ constexpr std::size_t kKeyLineBytesMax = 1024;
 std::string_view ContextOf(std::string_view name) {
   const std::size_t at = name.rfind("archive/");
   return at == std::string_view::npos ? name : name.substr(at);
+}
+
+// A sealed stream starts with eight bytes of magic and eight of its key's id.
+bool StreamHasKeyId(std::string_view stream, std::string_view id) {
+  return stream.size() >= 16 && ToHex(stream.substr(8, 8)) == id;
 }
 
 Result<Segment> ParseObject(std::string_view object, std::string_view name,
@@ -91,12 +97,16 @@ Result<std::string> OpenSegment(std::string_view object, std::string_view name,
                                 const FindKey& find_key) {
   if (!object.starts_with(kSealedMagic)) return std::string(object);
   const KeyRef needed = TRY(ParseSegmentKey(object));
+  const std::string_view stream = object.substr(object.find('\n') + 1);
+  // Otherwise a damaged id would pass for a missing key, for which a restore keeps waiting.
+  if (!StreamHasKeyId(stream, needed.id))
+    return failure::Damaged("the segment is damaged: the two copies of its key's id differ");
   if (!find_key) {
     return failure::KeyMissing("the segment is encrypted with key " + needed.name +
                                ": pass --encryption-keys");
   }
   const codec::SealKey key = TRY(find_key(needed.name, needed.id));
-  return codec::Open(key, ContextOf(name), object.substr(object.find('\n') + 1));
+  return codec::Open(key, ContextOf(name), stream);
 }
 
 Result<std::string> GetSegment(objectstore::ObjectStore& store, const std::string& key) {

@@ -150,6 +150,23 @@ TEST_F(SegmentObjectTest, AnEncryptedSegmentNeedsItsKey) {
   EXPECT_EQ(objectstore::Get(store_, name, 1 << 20)->find("value"), std::string::npos);
 }
 
+TEST(SegmentTest, ADamagedKeyIdIsNotAMissingKey) {
+  const codec::SealKey key{"first", std::string(codec::kSealKeyBytes, 'k')};
+  const auto find = [&](const std::string&, std::string_view id) -> Result<codec::SealKey> {
+    if (id != key.Id()) return Error{Code::kFailedPrecondition, "no such key"};
+    return key;
+  };
+  const std::string sound = archive::SealSegment("changes", "name", key);
+  ASSERT_TRUE(archive::OpenSegment(sound, "name", find).ok());
+  for (const std::size_t at : {sound.find(key.Id()), sound.find("QSEALED1") + 8}) {
+    std::string damaged = sound;
+    damaged[at] ^= 1;
+    const auto opened = archive::OpenSegment(damaged, "name", find);
+    ASSERT_FALSE(opened.ok());
+    EXPECT_EQ(opened.error().code, Code::kDataLoss) << opened.error().message;
+  }
+}
+
 TEST(ArchiveTimeTest, ReadsRfc3339) {
   const snapshot::ArchiveTime noon = *snapshot::ParseArchiveTime("2026-12-24T12:00:00Z");
   EXPECT_EQ(*snapshot::ParseArchiveTime("2026-12-24T14:00:00+02:00"), noon);
