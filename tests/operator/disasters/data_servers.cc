@@ -116,11 +116,10 @@ class DataServers::Client final : public etcdclient::Client {
     const std::shared_ptr<Database> database = servers_.running();
     if (std::string_view(method.path).starts_with("/etcdserverpb.Auth/")) {
       TRY(ReadHeader(options));
-      TRY(database->accounts.Serve(user_ == kBackupPod ? "root" : user_, method, request,
-                                   response));
-      auto* status = dynamic_cast<etcdserverpb::AuthStatusResponse*>(&response);
-      if (status != nullptr && user_ == kBackupPod)
-        status->set_authrevision(1);  // as in the snapshots
+      if (user_ != kBackupPod) return database->accounts.Serve(user_, method, request, response);
+      // A verification compares the answers with the snapshot, which has no accounts.
+      if (auto* status = dynamic_cast<etcdserverpb::AuthStatusResponse*>(&response))
+        status->set_authrevision(1);
       return {};
     }
     if (database && user_ != kBackupPod) TRY(database->accounts.CheckRoot(user_));

@@ -152,6 +152,7 @@ class Drill {
   int objects_ = 0;  // for unique names
   io::Clock::Instant outage_end_;
   bool holds_base_backups_ = false;
+  bool has_late_objects_ = false;  // created after the cluster began to serve
 
   Expectation expected_;
   std::shared_ptr<Database> served_;

@@ -66,6 +66,7 @@ void Drill::ApplyInAnyOrder(Manifests manifests) {
     const std::string name = kube::Text(manifest, "/kind") + " " + kube::Name(manifest);
     Log("* applying " + name);
     Await("the deletion of " + name, [&] { return site_->Apply(manifest); });
+    has_late_objects_ = site_->servers.running() != nullptr;
     if (random_.Chance(250)) Work(random_.Below(5));
   }
 }
@@ -201,6 +202,12 @@ Json Drill::Resolve(const std::string& folder) {
 }
 
 void Drill::Rebuild() {
+  // Only the next backup stores a new user, role or schedule.
+  if (has_late_objects_) {
+    LetStoresCatchUp();
+    AwaitAllMembers();
+    TakeBackup();
+  }
   LoseKubernetes();
   if (is_over_) return;
   ExpectNewest("rebuild");
@@ -216,6 +223,9 @@ void Drill::Rebuild() {
   Manifests stored(items->begin(), items->end());
   CheckStoredManifests(stored);
   stored.front()["spec"]["bootstrap"]["restore"] = StoreSource({{"newest", true}});
+  // The plugin creates the cluster last.
+  for (std::size_t i = 1; i < stored.size(); ++i) site_->Apply(stored[i]);
+  stored.resize(1);
   Recreate(std::move(stored));
 }
 
