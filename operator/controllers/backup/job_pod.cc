@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
@@ -131,7 +132,9 @@ api::BackupStoreSpec StoreFor(const std::string& command, api::BackupStoreSpec s
     store.encryption.reset();
   }
   if (command == contract::kCopyCommand) store.upload_limit = {};  // the second store's applies
-  if (command == contract::kSaveCommand && store.encryption && store.encryption->keys_from) {
+  const bool saves =
+      command == contract::kSaveCommand || command == contract::kSaveManifestsCommand;
+  if (saves && store.encryption && store.encryption->keys_from) {
     store.encryption->keys_from->old_keys.clear();
   }
   return store;
