@@ -165,8 +165,10 @@ TEST_F(BackupTest, TheStoreHasTheManifestsAndTheNewestPointOfAnEarlierCluster) {
   ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=u"}).exit,
             0);
   EXPECT_THAT(Backup({"resolve", "ns/db", "-w", "json"}).out,
-              testing::StartsWith(
-                  R"({"cluster":"ns/db","manifests":{"kind":"List"},"newestRevision":22,)"));
+              testing::AllOf(
+                  testing::StartsWith(R"({"cluster":"ns/db","folder":"ns/db/u",)"),
+                  testing::HasSubstr(R"("manifests":{"kind":"List"},"manifestsFolder":"ns/db/u",)"),
+                  testing::HasSubstr(R"("newestRevision":22,)")));
   etcd_ = std::make_unique<EtcdServer>(Part("etcd"));
   ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
   ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=v"}).exit,
