@@ -9,7 +9,6 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
-#include "operator/api/release.h"
 #include "operator/api/truncated_name.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/act/second_store.h"
@@ -18,6 +17,7 @@
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -119,12 +119,14 @@ bool ServesItsSpec(const api::EtcdCluster& cluster, const Json& object) {
 
 std::string ManifestsDigest(const api::EtcdCluster& cluster, const std::string& store,
                             const ManifestsTarget& target) {
-  return api::ShortHash(DumpJson(Json::array({store, target.folder, StoredSpecOf(cluster)})));
+  Json spec = StoredSpecOf(cluster);
+  // It is often turned off after a refused deletion has already removed the users and schedules.
+  spec.erase("deletionProtection");
+  return api::ShortHash(DumpJson(Json::array({store, target.folder, spec})));
 }
 
 bool LacksSaveManifests(const api::EtcdCluster& cluster) {
-  return cluster.spec.server != api::ServerKind::kQuorate ||
-         api::ReleaseOf(cluster.spec.version) < api::Release{0, 5, 0};
+  return !model::HasToolsOf(cluster.spec, {0, 5, 0});
 }
 
 // The first record of a cluster that an older operator has backed up; empty for any other.

@@ -14,6 +14,7 @@
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/served_spec.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::controllers::cluster {
 namespace {
@@ -166,7 +167,9 @@ Status LossObserver::Ask(const plan::View& view, const Subject& subject, Questio
   backup::Job job = TRY(jobs_.Find(cluster.meta, name));
   if (job.As<backup::JobAbsent>()) {
     backup::JobSpec spec = jobs_.MakeSpec(api::ToJson(cluster), name, &cluster);
-    spec.image = jobs_.ResolverImage(cluster);
+    // An older resolver ranks the clusters of one name by the clock, so a rehearsal could win.
+    const bool needs_lineage = subject.uids.empty() && !model::HasToolsOf(cluster.spec, {0, 5, 0});
+    spec.image = needs_lineage ? jobs_.OperatorsImage(cluster) : jobs_.ResolverImage(cluster);
     spec.command = {backup_contract::kResolveCommand, subject.folder};
     if (!subject.uids.empty())
       spec.environment[backup_contract::kClusterUidsVariable] = subject.uids;

@@ -9,11 +9,11 @@
 #include "foundation/base/signature.h"
 #include "foundation/etcdclient/key_range.h"
 #include "operator/api/names.h"
-#include "operator/api/release.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/model/restore_record.h"
+#include "operator/model/tools_release.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::controllers::restore {
@@ -237,8 +237,7 @@ std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
 }
 
 bool NeedsOperatorsImage(const RestoreInput& input) {
-  return OnlyCreatesKeys(input) &&
-         api::ReleaseOf(input.cluster->spec.version) < api::Release{0, 5, 0};
+  return OnlyCreatesKeys(input) && !model::HasToolsOf(input.cluster->spec, {0, 5, 0});
 }
 
 RestoreDecision DecideKeys(const RestoreInput& input) {

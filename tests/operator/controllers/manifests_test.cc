@@ -104,6 +104,24 @@ TEST_F(StoredSpecTest, AnOlderClusterUsesTheOperatorsImageAndReachesItsSecondSto
               testing::AllOf(HasSubstr("--to=s3://far"), testing::Not(HasSubstr("quorate:0.4.0"))));
 }
 
+TEST_F(StoredSpecTest, OnlyATagOfAnOlderReleaseIsReplacedByTheOperatorsImage) {
+  UseArchive();
+  for (const std::string tag : {"0.4.0", "v0.4.1", "patched"}) {
+    Change(R"({"spec":{"version":"0.5.0","image":{"tag":")" + tag + R"("}}})");
+    const std::string pod = Save();
+    ASSERT_NE(pod, "");
+    EXPECT_EQ(pod.find("registry/quorate:" + tag) != std::string::npos, tag == "patched") << tag;
+  }
+}
+
+TEST_F(StoredSpecTest, LiftingTheDeletionProtectionDoesNotStoreAHalfDeletedRelease) {
+  UseArchive();
+  Change(R"({"spec":{"deletionProtection":true}})");
+  EXPECT_THAT(Save(), HasSubstr("deletionProtection:true"));
+  Change(R"({"spec":{"deletionProtection":false}})");
+  EXPECT_EQ(Save(), "");
+}
+
 TEST_F(StoredSpecTest, AnUpgradeOfTheOperatorStartsNoPodButTheNextChangeIsStored) {
   UseArchive();
   Change(R"({"spec":{"version":"0.4.0"}})");

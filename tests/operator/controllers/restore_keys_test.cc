@@ -54,6 +54,13 @@ TEST_F(KeyModesTest, BothPodsOfMissingKeysHaveTheFlagAndAnImageThatKnowsIt) {
   EXPECT_EQ(StatusAfter("back-put-back", R"("created":199)")["phase"], "Completed");
 }
 
+TEST_F(KeyModesTest, MissingKeysDoesNotUseTheImageOfADowngradedCluster) {
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"},
+              [](Json& cluster) { cluster["spec"]["image"]["tag"] = "0.4.0"; });
+  Start("MissingKeys");
+  EXPECT_NE(Image("back-compare"), "registry/quorate:0.4.0");
+}
+
 // The plan had its 57 deletions in mid-paragraph, and its choice said that it discards nothing.
 TEST_F(KeyModesTest, APlanBeginsWithTheWritesThatItLoses) {
   Start("Keys", "0.4.0");

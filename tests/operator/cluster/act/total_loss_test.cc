@@ -26,6 +26,7 @@ class TotalLossTest : public testing::Test {
   void Begin(const char* policy) {
     cluster_.nodes.run_job = [this](const Json& pod) -> std::optional<sim::EtcdWorld::Exit> {
       if (kube::Text(pod, "/spec/containers/0/command/2") == "resolve") {
+        resolver_image_ = kube::Text(pod, "/spec/containers/0/image");
         if (store_hangs_) return std::nullopt;
         return sim::EtcdWorld::Exit{0, backup_contract::FormatResolution(stored_)};
       }
@@ -110,6 +111,7 @@ class TotalLossTest : public testing::Test {
   }
 
   backup_contract::Resolution stored_;
+  std::string resolver_image_;
   bool store_hangs_ = false;
   OperatedCluster cluster_{1};
   kube::Client client_{cluster_.api, cluster_.clock, {}};
@@ -403,6 +405,27 @@ TEST_F(TotalLossTest, TheHistorySurvivesKubectlReplaceAndDamageStallsTheCluster)
   annotate(Json::object());
   EXPECT_EQ(kube::Annotation(saved(), "quorate.dev/timelines"), timelines);
   EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+}
+
+TEST_F(TotalLossTest, AnOlderImageResolvesItsOwnFolderButDoesNotRankSeveralClusters) {
+  cluster_.ChangeSpec([](Json& spec) { spec["version"] = "0.4.0"; });
+  Begin("Manual");
+  Json again = kube::MakeObject(resources::kEtcdClusters, kLost);
+  again["spec"] = cluster_.api.Peek(resources::kEtcdClusters, kLost)["spec"];
+  again["spec"]["bootstrap"] = {{"adopt", true}};
+  again["spec"]["archive"]["storeRef"]["name"] = "s";
+  LoseAll();
+  Pass(70);
+  EXPECT_THAT(resolver_image_, testing::EndsWith(":0.4.0"));
+
+  cluster_.api.Remove(resources::kEtcdClusters, kLost);
+  for (const auto& resource : {resources::kEtcdMembers, resources::kPods}) {
+    for (const Json& object : cluster_.api.All(resource, "db"))
+      cluster_.api.Remove(resource, kube::RefOf(object));
+  }
+  cluster_.api.Put(resources::kEtcdClusters, again);
+  Pass(20);
+  EXPECT_THAT(resolver_image_, Not(testing::EndsWith(":0.4.0"))) << Message();
 }
 
 TEST_F(TotalLossTest, UnreachableNodesAreNotATotalLoss) {
