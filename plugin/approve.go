@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,11 +40,6 @@ func (c *cluster) approval(annotation string, choices ...choice) *approval {
 func clusterApproval(c *cluster) *approval {
 	if len(c.Status.Choices) == 0 {
 		return olderClusterApproval(c)
-	}
-	if undo := c.Status.Choices[0]; c.offersEarlyUndo() {
-		// With a warning, a repeated `approve --yes` does not undo the restore that it has approved.
-		undo.Warning = cmp.Or(undo.Warning, "The restore is still being retried, and the undo cancels it.")
-		return c.approval(approveAnnotation, undo)
 	}
 	return c.approval(approveAnnotation, c.Status.Choices...)
 }

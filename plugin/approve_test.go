@@ -169,7 +169,8 @@ func TestApproveWaitsUntilTheOperatorHasNoticedALoss(t *testing.T) {
 func TestTheUndoOfARestoreThatRetriesIsOfferedButNotTakenUnasked(t *testing.T) {
 	api := newFakeAPI(t)
 	api.set("etcdclusters/c", quorumLoss)
-	api.then("etcdclusters/c", "status: {message: the bucket is down, choices: [{id: plan-u, action: Undo, discardedRevisions: 0}]}")
+	api.then("etcdclusters/c", `status: {message: the bucket is down,
+  choices: [{id: plan-u, action: Undo, discardedRevisions: 0, warning: The undo cancels the restore.}]}`)
 	api.run("approve c --yes --timeout 1ms", 1, "the bucket is down; to undo the restore", "and continues")
 	api.run("approve c --yes", 1, "no known write", "--choice plan-u --yes")
 	api.run("status c", 0, "Undo: to cancel the restore: kubectl quorate -n db approve")

@@ -44,14 +44,16 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	if err != nil {
 		return err
 	}
-	if found := source.newest; found != nil && found.Folder != "" && source.folder != c.namespace+"/"+name {
-		source.fields["path"] = found.Folder // or the operator would prefer an earlier copy that had the new name
-	}
 	plan := &rebuild{cluster: manifest}
 	if manifest == nil {
 		if plan, err = s.planRebuild(ctx, c, name, source, o); err != nil {
 			return err
 		}
+	}
+	// Under a new name, the operator would prefer an earlier copy that had that name.
+	mayChooseAnother := source.folder != c.namespace+"/"+name || restoresByClock(plan.cluster)
+	if found := source.newest; found != nil && found.Folder != "" && mayChooseAnother {
+		source.fields["path"] = found.Folder
 	}
 	plan.cluster.SetName(name)
 	if existing != nil && existing.Metadata.Annotations[accountsAnnotation] != "" {
@@ -90,6 +92,14 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 		return nil
 	}
 	return s.followCluster(ctx, c, name, o.timeout, awaitNewCluster)
+}
+
+// restoresByClock is true for an image of 0.4, which takes the folder with the latest object, even that of a rehearsal.
+// Older clusters are restored with the operator's image.
+func restoresByClock(manifest *unstructured.Unstructured) bool {
+	release, _, _ := unstructured.NestedString(manifest.Object, "spec", "version")
+	tag, _, _ := unstructured.NestedString(manifest.Object, "spec", "image", "tag")
+	return strings.HasPrefix(release, "0.4.") || strings.HasPrefix(strings.TrimPrefix(tag, "v"), "0.4.")
 }
 
 // awaitNewCluster ends the wait if the operator has found other data, or cannot read the source.

@@ -168,6 +168,20 @@ func TestACopyGetsTheFolderThatWasShownAndNoAdviceThatDoesNotApply(t *testing.T)
 	api.run("restore c --into e --path old/x.db --wait=false", 0, "If the cluster had authentication")
 }
 
+func TestAnImageThatGoesByTheClockGetsTheFolderThatWasShown(t *testing.T) {
+	for spec, path := range map[string]string{
+		"version: 0.5.0":                      "db/c",
+		"version: 0.4.0":                      "db/c/u1",
+		"version: 0.5.0, image: {tag: 0.4.0}": "db/c/u1",
+	} {
+		api := newFakeAPI(t)
+		api.answer(resolveC, onePoint+"folder: db/c/u1\n"+
+			"manifests: {items: [{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: c}, spec: {"+spec+"}}]}")
+		api.run("restore c --yes --wait=false", 0)
+		api.hasSpec("etcdclusters/c", "{"+spec+", bootstrap: {restore: {storeRef: {name: s}, path: "+path+", newest: true}}}")
+	}
+}
+
 func TestARevisionThatIsNotArchivedYetIsAwaited(t *testing.T) {
 	const query = "resolve db/c/u1 --write-out=json --revision=20"
 	api := newFakeAPI(t)
