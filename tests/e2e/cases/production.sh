@@ -29,7 +29,7 @@ expect_match "the status" '^Last backup:' "$(cat "$LOGS/answer.txt")"
 pods=$(object "pods?labelSelector=$(members_of orders)")
 expect_equal "nodes with members" 2 "$(jq '[.items[].spec.nodeName] | unique | length' <<<"$pods")"
 expect_equal "memory limits" '["2Gi","2Gi"]' "$(jq -c '[.items[].spec.containers[0].resources.limits.memory]' <<<"$pods")"
-kn wait etcdbackupschedule/orders --for=condition=Ready --timeout=2m >/dev/null
+kn wait etcdbackupschedule/orders --for=jsonpath='{.status.nextScheduleTime}' --timeout=2m >/dev/null
 kn wait etcdcluster/orders --for=jsonpath='{.status.backup.lastVerifiedName}' --timeout=2m >/dev/null
 expect_match "the backup's encryption key" key-1 "$(s3 GET "/$BUCKET/$(s3_keys | grep '/manifest.json$' | tail -1)")"
 
