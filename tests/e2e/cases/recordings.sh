@@ -28,7 +28,7 @@ record_watch() {
   kill "$WATCH_PID"
   WATCH_PID=""
   note '$ kubectl get etcdclusters --watch'
-  awk '$2 $4 != last { printf "%-7s%-8s%-10s%-30s %s\n", $1, $2, $3, $4, $5 } { last = $2 $4 }' "$LOGS/watch.txt" >>"$RECORDING"
+  awk '$2 $4 != last { printf "%-7s%-8s%-10s%-19s %s\n", $1, $2, $3, $4, $5 } { last = $2 $4 }' "$LOGS/watch.txt" >>"$RECORDING"
 }
 put_keys() {  # put_keys PREFIX COUNT VALUE_BYTES
   { echo; seq "$2" | sed "s|.*|put $1& $(openssl rand -hex $(($3 / 2)))|"; printf '\n\n'; } | ectl demo txn >/dev/null
@@ -43,7 +43,6 @@ begin_recording member-replacement
 record quorate etcdctl demo put greeting hello
 leader=$(leader_pod demo)
 leader_id=$(member_id demo "$leader")
-start_writer demo
 start_watch
 note '' '# Destroy the leader together with its data.'
 record delete "pvc/$leader-data" "pod/$leader" --wait=false
@@ -51,7 +50,6 @@ wait_for "the lost member is removed" 120 member_removed demo "$leader_id"
 wait_ready demo 3
 note '' '# The other two keep serving while the operator replaces it.'
 record_watch
-stop_writer
 expect_recorded '2/3 '
 note ''
 record get etcdmembers
@@ -59,7 +57,6 @@ record quorate etcdctl demo get greeting --print-value-only
 expect_recorded '^hello$'
 
 begin_recording top
-ectl demo del --prefix writer >/dev/null
 put_keys /shop/orders/ 120 8000
 put_keys /search/shards/ 40 4000
 for _ in {1..8}; do
@@ -73,6 +70,8 @@ begin_recording status
 kn patch etcdcluster demo --type=merge -p '{"spec": {"archive": {"storeRef": {"name": "offsite"}}}}' >/dev/null
 kn wait etcdcluster/demo --for=jsonpath='{.status.backup.lastVerifiedName}' --timeout=5m >/dev/null
 wait_ready demo 3
+has_recovery_window() { quorate status demo | grep -E '^Recovery window: +[0-9]'; }
+wait_for "the status has a recovery window" 90 has_recovery_window
 record quorate status demo
 expect_recorded '^Last backup:.* verified'
 
