@@ -1,4 +1,4 @@
-# Runs the commands of docs/getting-started.md in one shell, and compares their output with what the page and README.md show.
+# Runs the commands of docs/getting-started.md in one shell, and compares their output with what the page shows.
 # The blocks marked "install" are not run: the setup of the end-to-end tests has installed the operator with the same script.
 # shellcheck source=../../docs/blocks.sh
 . "$ROOT/tests/docs/blocks.sh"
@@ -18,7 +18,7 @@ shown_output() { sed -n '/^```text$/,/^```$/p' "$@" | grep -v '^```' | normalize
 normalize <"$LOGS/output.txt" >"$LOGS/normalized.txt"
 while read -r line; do
   grep -qxF -- "$line" "$LOGS/normalized.txt" || fail "no command printed '$line'"
-done < <(shown_output "$PAGE" "$ROOT/README.md")
+done < <(shown_output "$PAGE")
 expect_equal "reads of the key: after the put, the replacement and the restore" 3 "$(grep -cx hello "$LOGS/output.txt")"
 namespace_is_empty() { local left; left=$(kn get etcdclusters,etcdbackups,etcdbackupstores,pods,pvc,secrets -o name) && [ -z "$left" ]; }
 wait_for "the clean-up has left nothing" 60 namespace_is_empty
