@@ -171,6 +171,8 @@ class Fleet {
       }
     }
     for (int i = 0; i < size; ++i) AddBackups(i);
+    // A backup from after the operator's start would need a manifests pod, and no pod runs here.
+    scene_.clock().Advance(std::chrono::seconds(1));
   }
 
   // Nodes as a cloud has them, with 20 labels and 50 images.
@@ -227,7 +229,10 @@ class Fleet {
     cost.api_calls = static_cast<double>(others.api_calls) / hours;
     cost.etcd_calls = static_cast<double>(others.etcd_calls) / hours;
     const auto after = scene_.api.writes();
-    EXPECT_EQ(after.size(), writes.size()) << after.back().method << " " << after.back().target;
+    std::string written;
+    for (std::size_t i = writes.size(); i < after.size(); ++i)
+      written += after[i].method + " " + after[i].target + "\n";
+    EXPECT_EQ(written, "");
 
     others = {};
     for (int i = 0; i < size_; ++i) {
