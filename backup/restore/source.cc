@@ -142,6 +142,23 @@ void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
   }
 }
 
+// A cluster without a usable backup or fork still has the states from before its fork.
+std::vector<archive::RangeEnd> FindInheritedEnds(const archive::StoreContents& contents,
+                                                 const std::string& folder,
+                                                 snapshot::ArchiveTime now) {
+  for (const std::string& ancestor : archive::FolderAndAncestors(contents, folder)) {
+    if (!contents.foreign.contains(ancestor)) continue;
+    archive::StoreContents both = contents;
+    both.foreign.erase(ancestor);
+    both.current = folder;
+    both.moved_to = snapshot::FolderAbove(folder);
+    std::vector<archive::RangeEnd> ends = archive::ResolveNewest(both, now).ends;
+    std::erase_if(ends, [](const archive::RangeEnd& end) { return end.abandoned(); });
+    if (!ends.empty()) return ends;
+  }
+  return {};
+}
+
 // An archiver writes at least every 30 seconds, unless its interval is longer.
 std::string RecentArchiveTime(const archive::StoreContents& contents, const std::string& folder,
                               snapshot::ArchiveTime now) {
@@ -186,10 +203,12 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
     if (entry.unreadable() && failure::IsTransient(snapshot::ErrorOf(entry)))
       return snapshot::ErrorOf(entry);
   }
-  const archive::NewestStates newest = archive::ResolveNewest(contents, options.query.now);
+  archive::NewestStates newest = archive::ResolveNewest(contents, options.query.now);
   Resolved resolved{{.newest_revision = newest.revision}};
   std::optional<Error> obstacle;
   if (target.revision == 0 && !target.time) {
+    if (newest.ends.empty())
+      newest.ends = FindInheritedEnds(contents, newest.folder, options.query.now);
     ListEnds(newest, target.timeline, resolved);
     obstacle = newest.obstacle;
   } else if (const Status found =
