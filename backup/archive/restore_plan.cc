@@ -342,6 +342,8 @@ std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
     newest[line] = ranges.size() - 1;
     const std::optional<UntimedSpan> before = SpanBeforeLine(origin);
     if (before && before->revision <= chain.last) ranges.back().untimed.push_back(*before);
+    // If the first segment is unusable, a heartbeat can make the chain end within the span.
+    if (before && chain.until < before->until) ranges.back().until = before->from;
     AddUntimed(*line, ranges.back());
   }
   std::ranges::stable_sort(ranges, {}, &RecoveryRange::from);

@@ -436,6 +436,14 @@ TEST(BackupHistoriesTest, ADestroyedKeyDoesNotHideAnUnrecordedRecovery) {
   EXPECT_FALSE(HasFailure()) << history.log();
 }
 
+// In this history a line starts a second after its fork, and its first segment's key is destroyed.
+TEST(BackupHistoriesTest, ARangeDoesNotEndAtATimeThatIsRefused) {
+  std::map<std::string, int> counts;
+  RandomHistory history(62005857, counts);
+  history.Play();
+  EXPECT_FALSE(HasFailure()) << history.log();
+}
+
 TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForAValidReason) {
   const std::uint64_t first = test::FirstSeed();
   const std::uint64_t histories = test::EnvNumber("QUORATE_HISTORIES", 200);
