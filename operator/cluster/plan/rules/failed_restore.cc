@@ -83,6 +83,8 @@ std::optional<api::Choice> UndoOfFailingRestore(const View& view) {
                                   ", which is retrying after a failure, and go back to the volumes "
                                   "from before it. No write is lost.",
                    .discarded_revisions = 0};
+  // With a warning, a repeated `approve --yes` does not undo the restore that it has approved.
+  undo.warning = "The restore is still being retried, and the undo cancels it.";
   undo.id = PlanIdOf(view, undo);
   return undo;
 }

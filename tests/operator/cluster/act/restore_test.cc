@@ -208,6 +208,7 @@ TEST_F(RestoreInPlaceTest, TheUndoIsOfferedFromTheFirstFailure) {
   EXPECT_EQ(Phase("back"), "Restoring");
   EXPECT_THAT(Of("back", "message"), HasSubstr("kubectl quorate -n db restore a --undo"));
   ASSERT_EQ(kube::Text(cluster_.Status(), "/choices/0/action"), "Undo");
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/choices/0/warning"), HasSubstr("cancels it"));
   const std::string id = kube::Text(cluster_.Status(), "/choices/0/id");
   cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [&](Json& object) {
     object["metadata"]["annotations"]["quorate.dev/approve"] = id;
