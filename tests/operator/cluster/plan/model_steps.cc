@@ -448,6 +448,8 @@ bool Model::Act(const BeginAnew& step, bool) {
   });
   api::EtcdCluster before = variant().cluster;
   before.status.cluster_id = state.status_id == 0 ? "" : ToHex(IdOf(state.status_id).value);
+  // The model has no count of voters in its status, and tries an undo with any number of volumes.
+  before.status.voters = 1;
   const auto changes = model::BeginRestore(before, step.restore, {});
   if (left || !changes.ok()) return false;
   Edit(kBeginAnewEdit + state.status_id,
