@@ -26,6 +26,18 @@ const kube::Resource& ResourceOf(plan::ObjectKind kind) {
   return resources::kPodDisruptionBudgets;
 }
 
+// kubectl replace drops the record. If the cluster had taken over an identity, its Service still
+// has that one, also when no PVC is left to show it.
+Result<std::string> IdentityToRecord(const Context& context, const api::EtcdCluster& cluster,
+                                     const std::string& planned) {
+  if (api::IdentityStateOf(cluster) != api::IdentityState::kUnrecorded) return planned;
+  const auto service = TRY(kube::FindObject(context.kube, resources::kServices,
+                                            context.Ref(api::PeerServiceName(cluster.meta.name))));
+  if (!service || kube::ControllerUid(*service) != cluster.meta.uid) return planned;
+  const std::string in_use = kube::Label(*service, api::kLabelClusterUid);
+  return in_use.empty() || in_use == cluster.meta.uid ? planned : in_use;
+}
+
 }  // namespace
 
 // A copied cluster loses all annotations of its original. A re-created cluster loses only the
@@ -48,8 +60,8 @@ Status Do(const Context& context, const plan::RecordIdentity& step) {
     annotations[std::string(api::kAnnotationFleetOverrides)] = overridden;
   }
   context.cert_store.Forget(cluster.meta.uid);  // it may have cached the Secrets as foreign
-  annotations[std::string(api::kAnnotationIdentity)] =
-      api::MakeIdentityRecord(cluster, step.identity);
+  const std::string identity = TRY(IdentityToRecord(context, cluster, step.identity));
+  annotations[std::string(api::kAnnotationIdentity)] = api::MakeIdentityRecord(cluster, identity);
   return context.Merge(
       resources::kEtcdClusters, cluster.meta.name,
       {{"metadata",

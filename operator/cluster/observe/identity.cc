@@ -4,6 +4,7 @@
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/kube/api_error.h"
+#include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
 
 namespace quorate::op::observe {
@@ -20,6 +21,12 @@ Status FindIdentityFacts(const plan::Desired& desired, kube::Reader& reader,
   facts.state = api::IdentityStateOf(desired.cluster);
   facts.has_objects = !observed.slots.empty() || !observed.stray_pods.empty() ||
                       !observed.stray_volumes.empty() || observed.peer_service;
+  if (facts.state == api::IdentityState::kUnrecorded && !observed.service_problem.empty()) {
+    // The Service may look foreign only because the record of the identity was dropped.
+    const auto service = TRY(kube::FindObject(
+        reader, kube::resources::kServices, {desired.ns(), api::PeerServiceName(desired.name())}));
+    if (service && kube::ControllerUid(*service) == desired.uid()) facts.has_objects = true;
+  }
   const bool has_own_ca = desired.spec().tls.mode == api::TlsMode::kSelfSigned;
   if (facts.state != api::IdentityState::kRecreated || !has_own_ca) return {};
   const auto secret = reader.Get(kube::resources::kSecrets,
