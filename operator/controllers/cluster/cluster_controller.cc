@@ -83,6 +83,20 @@ bool AwaitsNewMember(const plan::Plan& plan, api::Time now) {
   return adds_member && plan.look_again && !plan.NeedsUser() && now - plan.since < kQuickPollsFor;
 }
 
+// nullopt: the cluster is gone.
+Result<std::optional<Json>> ApplyClusterStatus(kube::Client& live, const api::EtcdCluster& cluster,
+                                               bool from_cache) {
+  if (!from_cache) return live.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(cluster));
+  // The status continues the previous one, so it must not overwrite a newer one that the cache
+  // does not have yet. The conflict repeats the pass.
+  kube::PatchOptions options;
+  options.subresource = "status";
+  auto applied = live.Apply(resources::kEtcdClusters, api::StatusToJson(cluster), options);
+  if (applied.ok()) return std::optional<Json>(std::move(applied).value());
+  if (kube::IsNotFound(applied.error())) return std::optional<Json>();
+  return std::move(applied).error();
+}
+
 double ConditionValue(api::ConditionStatus status) {
   switch (status) {
     case api::ConditionStatus::kTrue:
@@ -298,18 +312,19 @@ Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
   if (status == cluster.status) return {};
   api::EtcdCluster told = cluster;
   told.status = status;
-  std::optional<Json> written;
-  if (from_cache) {
-    // The status continues the previous one, so it must not overwrite a newer one that the cache
-    // does not have yet. The conflict repeats the pass.
-    kube::PatchOptions options;
-    options.subresource = "status";
-    auto applied = live_.Apply(resources::kEtcdClusters, api::StatusToJson(told), options);
-    if (!applied.ok() && !kube::IsNotFound(applied.error())) return std::move(applied).error();
-    if (applied.ok()) written = std::move(applied).value();
-  } else {
-    written = TRY(live_.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(told)));
+  auto applied = ApplyClusterStatus(live_, told, from_cache);
+  std::vector<api::Choice>& choices = told.status.choices;
+  const auto adopt = std::ranges::find(choices, api::ChoiceAction::kAdopt, &api::Choice::action);
+  if (!applied.ok() && kube::ReasonOf(applied.error()) == kube::Reason::kInvalid &&
+      adopt != choices.end()) {
+    // The CRDs of 0.4 reject this action. The later choices go too, so that none of them looks like
+    // the best one. The message still has the ID of the first.
+    choices.erase(adopt, choices.end());
+    if (told.status == cluster.status) return {};
+    applied = ApplyClusterStatus(live_, told, from_cache);
   }
+  if (!applied.ok()) return std::move(applied).error();
+  const std::optional<Json>& written = *applied;
   if (!written) return {};  // this pass removed the last finalizer, so the cluster is gone
   for (const Transition& change : Transitions(cluster.status, status)) {
     // For a deleted cluster only a change that holds up the deletion is worth an event.

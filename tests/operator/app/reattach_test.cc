@@ -305,6 +305,29 @@ TEST_F(ReattachTest, PvcsThatWereKeptForAnUndoCanBeChosen) {
   ExpectSameMembers();
 }
 
+TEST_F(ReattachTest, TheStatusIsWrittenWithoutAChoiceThatOlderCrdsReject) {
+  Create(1);
+  DeleteCluster();
+  ApplyFromGit(Json::object());
+  scene_.Pass(30);
+  ASSERT_EQ(kube::Text(scene_.Cluster(), "/status/choices/0/action"), "Adopt");
+  const std::string id = kube::Text(scene_.Cluster(), "/status/choices/0/id");
+  std::string without_choices;
+  scene_.faults().ends = [&](const ExternalCall& /*write*/) {
+    if (kube::Text(scene_.Cluster(), "/status/choices/0/id").empty()) without_choices = Message();
+    return false;
+  };
+  scene_.api.Inject({.method = "PATCH",
+                     .target_part = "etcdclusters/a/status",
+                     .status = 422,
+                     .reason = "Invalid"});
+  scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
+                    [](Json& cluster) { cluster.erase("status"); });
+  scene_.Pass(30);
+  scene_.faults().ends = nullptr;
+  EXPECT_THAT(without_choices, HasSubstr("quorate.dev/approve=" + id));
+}
+
 // The operator knew only of the adopted member, and waited for ever for it to elect itself.
 TEST_F(ReattachTest, AMinorityOfThePvcsIsALostQuorumWithTheUsualChoices) {
   Create(3);
@@ -325,6 +348,21 @@ TEST_F(ReattachTest, AMajorityOfThePvcsReplacesTheMissingMember) {
   ApplyFromGit({{"adopt", true}});
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
   EXPECT_EQ(scene_.Violations(), "");
+}
+
+TEST_F(ReattachTest, AnAdoptedIdentitySurvivesTheLossOfItsAnnotationAndOfAllPvcs) {
+  Create(1);
+  DeleteCluster();
+  ApplyFromGit({{"adopt", true}});
+  ExpectSameMembers();
+  const std::string identity = kube::Annotation(scene_.Cluster(), api::kAnnotationIdentity);
+  scene_.nodes.LoseVolume({"default", api::VolumeName(ids_.begin()->first)});
+  scene_.Pass(5);
+  scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
+                    [](Json& cluster) { cluster["metadata"].erase("annotations"); });
+  scene_.Pass(90);
+  EXPECT_EQ(kube::Annotation(scene_.Cluster(), api::kAnnotationIdentity), identity);
+  EXPECT_THAT(Message(), HasSubstr("the volumes of all members are lost"));
 }
 
 class LatePvcsTest : public ReattachTest {
@@ -367,7 +405,7 @@ TEST_F(LatePvcsTest, AreSetAsideAfterARecovery) {
 TEST_F(ReattachTest, PvcsThatALaterClusterDidNotUseNeedAnApproval) {
   Create(1);
   DeleteCluster();
-  ApplyFromGit({{"adopt", false}});
+  ApplyFromGit({{"adopt", false}, {"restore", from_monday_.at("restore")}});
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
   const auto later = scene_.Ids();
   DeleteCluster();
