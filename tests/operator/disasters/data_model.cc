@@ -80,6 +80,15 @@ std::optional<std::string> DataModel::DamageObject(sim::Prng& random) {
   return std::nullopt;
 }
 
+void DataModel::DamageNewestSegment() {
+  const auto found = std::find_if(intact_.rbegin(), intact_.rend(),
+                                  [](const Object& object) { return !object.is_snapshot; });
+  CHECK(found != intact_.rend());
+  disk.Damage(found->path(), disk.Stat(found->path()).value().size / 2, 1);
+  intact_.erase(found.base() - 1);
+  has_lost_objects_ = true;
+}
+
 void DataModel::EraseStore(const std::string& store) {
   SetStoreReachable(true);
   CHECK(io::RemoveTree(disk, DirectoryOf(store)).ok());

@@ -49,6 +49,7 @@ class DataModel {
   void AddCopies();  // those that have appeared in the second store
   // Flips a bit in one of the newest objects, and returns its path.
   std::optional<std::string> DamageObject(sim::Prng& random);
+  void DamageNewestSegment();
   void EraseStore(const std::string& store);
   void ReplaceKey();  // no encrypted object can be read afterwards
   const std::string& key() const { return key_; }

@@ -177,6 +177,15 @@ TEST(RecreationTest, ASecondRebuildNeedsNoBaseBackup) {
   ExpectOutcomes(drill, {"rebuild: the served spec", "rebuild: newest, from the store"});
 }
 
+TEST(RecreationTest, TheParentIsOfferedIfTheForkIsDamaged) {
+  Drill drill(1, {.replicas = 1});
+  drill.HoldBaseBackups(true);
+  drill.RecreateFromStore();
+  drill.DamageNewestSegment();
+  drill.LoseAllVolumes();
+  ExpectOutcomes(drill, {"total loss: newest, from the store"});
+}
+
 TEST(RecreationTest, AMovedClusterKeepsItsLaterWrites) {
   for (const bool old_cluster_runs : {false, true}) {
     Drill drill(1, {.replicas = 1});

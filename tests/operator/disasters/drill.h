@@ -47,6 +47,7 @@ class Drill {
   void TakeBackup();
   void HoldBaseBackups(bool hold);
   void DamageObject();
+  void DamageNewestSegment() { model_.DamageNewestSegment(); }
   void LoseKey();
   void DisconnectStore(std::uint64_t seconds);
   void FailNextTestRestore() { site_->pods.fails_next_test_restore = true; }
@@ -153,6 +154,7 @@ class Drill {
   io::Clock::Instant outage_end_;
   bool holds_base_backups_ = false;
   bool has_late_objects_ = false;  // created after the cluster began to serve
+  bool was_adopted_ = false;       // the EtcdCluster was created over its current volumes
 
   Expectation expected_;
   std::shared_ptr<Database> served_;

@@ -126,9 +126,12 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
     }
   }
   Work(2 + random_.Below(20));
-  const std::vector<Site::Volume> current = CurrentVolumes();
+  std::vector<Site::Volume> current = CurrentVolumes();
+  // A failed restore leaves an empty volume behind.
+  std::erase_if(current, [](const Site::Volume& volume) { return !volume.database; });
   const bool is_complete = std::ssize(current) >= kube::Number(spec(), "/replicas");
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
+  was_adopted_ = !current.empty();
   ExpectNewest("re-creation");
   expected_.needs_no_approval = is_complete && rehearsals_.empty();
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
@@ -149,6 +152,7 @@ std::unique_ptr<Site> Drill::ReplaceSite(const std::string& name_space) {
   std::unique_ptr<Site> old = std::exchange(site_, MakeSite(name_space));
   for (const Json& secret : secrets) site_->Apply(secret);
   HoldBaseBackups(holds_base_backups_);
+  was_adopted_ = false;
   return old;
 }
 
@@ -168,6 +172,8 @@ void Drill::RecreateFromStore() {
 void Drill::LoseRegion() {
   if (!options_.copies) return RecreateFromStore();
   StopOtherSite();
+  served_->is_backed_up = false;  // a safety backup has no copy
+  LetStoresCatchUp();
   Work(10);
   LoseKubernetes();
   Log("* the first store is lost");
@@ -208,6 +214,8 @@ void Drill::Rebuild() {
     AwaitAllMembers();
     TakeBackup();
   }
+  // An adopted cluster starts a new archive, which needs a backup of its own.
+  const bool lacks_base = was_adopted_ && !served_->is_backed_up;
   LoseKubernetes();
   if (is_over_) return;
   ExpectNewest("rebuild");
@@ -215,7 +223,7 @@ void Drill::Rebuild() {
   const Json* items = kube::Find(answer, "/manifests/items");
   if (answer.contains("obstacle") || items == nullptr) {
     // The plugin refuses, and the user falls back on Git.
-    if (!model_.has_lost_objects() && rehearsals_.empty())
+    if (!model_.has_lost_objects() && rehearsals_.empty() && !lacks_base)
       return Fail("the cluster cannot be rebuilt from an intact store");
     expected_.event = "refused rebuild";
     return Recreate(GitWithSource(kFirstStore));
