@@ -7,6 +7,8 @@
 #include "backup/archive/fork_search.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/key_range.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -24,6 +26,22 @@ constexpr int kStallsMax = 3;
 
 std::string Span(std::int64_t first, std::int64_t last) {
   return "revisions " + std::to_string(first) + " to " + std::to_string(last);
+}
+
+// Whether the position's last revision, which was read again, lacks archived changes although it
+// is not compacted. That happens if a recovered cluster repeats only a part of a lost transaction.
+Result<bool> LacksArchivedChanges(FollowedMember& member, const ArchivePosition& position,
+                                  const RevisionDigest& reread) {
+  RevisionDigest archived;
+  for (const PastChange& change : position.tail) archived.Add(change.deleted, change.record);
+  if (reread == archived) return false;
+  etcdserverpb::RangeRequest request;
+  request.set_key(etcdclient::kZeroKey);
+  request.set_revision(position.last - 1);
+  request.set_count_only(true);
+  const auto before = member.client().Range(request, member.OptionsWithTimeout(kQueryTimeout));
+  if (!before.ok() && before.error().message != errors::kCompacted) return before.error();
+  return before.ok();
 }
 
 }  // namespace
@@ -240,27 +258,33 @@ Status Archiver::ReadWatch() {
 Result<bool> Archiver::HandleResponse(const etcdserverpb::WatchResponse& response) {
   std::vector<PastChange>& tail = position_->tail;
   std::size_t compared = 0;  // position in the tail
+  const auto finish_reread = [&]() -> Result<bool> {
+    if (tail.empty() || reread_.empty()) return true;
+    const bool differs = TRY(LacksArchivedChanges(member_, *position_, std::exchange(reread_, {})));
+    if (differs) BeginLine();
+    return !differs;
+  };
   for (const mvccpb::Event& event : response.events()) {
     const std::int64_t revision = event.kv().mod_revision();
     PastChange change{event.type() == mvccpb::Event::DELETE, RecordOf(event)};
     if (revision <= position_->last && revision != unfinished_) {
-      if (tail.empty()) {
-        if (revision == position_->last) reread_.Add(change.deleted, change.record);
-        continue;
-      }
+      if (revision == position_->last) reread_.Add(change.deleted, change.record);
+      if (tail.empty()) continue;
       // Some changes may be missing from the response, because compaction removes superseded ones.
       while (compared < tail.size() && tail[compared] != change) ++compared;
       if (compared < tail.size()) continue;
       BeginLine();
       return false;
     }
+    if (!TRY(finish_reread())) return false;
     if (revision != unfinished_) TRY(BeginRevision(revision));
     writer_.Add({change.deleted, change.record});
     if (event.kv().lease() != 0) LearnLease(event.kv().lease());
     tail.push_back(std::move(change));
   }
-  if (!response.fragment()) unfinished_ = 0;
-  return true;
+  if (response.fragment()) return true;
+  unfinished_ = 0;
+  return finish_reread();
 }
 
 Status Archiver::BeginRevision(std::int64_t revision) {
@@ -269,7 +293,7 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   if (revision != position.last + 1 || writer_.bytes() >= options_.segment_bytes) TRY(Store());
   if (writer_.empty()) {
     due_.store = clock_.Now() + options_.interval;
-    before_writer_ = std::exchange(reread_, {});
+    before_writer_ = reread_;
     for (const PastChange& change : position.tail) {
       before_writer_.Add(change.deleted, change.record);
     }
@@ -282,6 +306,7 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   before_unfinished_ = position.last;
   position.last = revision;
   position.tail.clear();
+  reread_ = {};
   return {};
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/digest.h"
+#include "foundation/base/etcd_errors.h"
 #include "server/bolt/writer.h"
 #include "server/mvcc/revision_id.h"
 #include "tests/backup/engine/fake_member.h"
@@ -219,6 +220,8 @@ Status ModelCluster::Unary(const etcdclient::Method& method, const MessageLite& 
   if (path == etcdclient::kRange.path) {
     const auto& asked = dynamic_cast<const etcdserverpb::RangeRequest&>(request);
     auto& range = dynamic_cast<etcdserverpb::RangeResponse&>(response);
+    if (asked.revision() > 0 && asked.revision() < current().compacted)
+      return Error{Code::kOutOfRange, std::string(errors::kCompacted)};
     Fill(*range.mutable_header());
     if (asked.count_only()) range.set_count(std::ssize(current().StateAt(asked.revision())));
   } else if (path == etcdclient::kStatus.path) {

@@ -58,6 +58,31 @@ TEST_F(TimelinesTest, TheArchiverDetectsAnUnrecordedRecovery) {
   EXPECT_EQ(world_.progress.needs_base_backup, true);
 }
 
+TEST_F(TimelinesTest, OnlyACompactionExplainsThatARevisionLacksArchivedChanges) {
+  for (const bool recovers : {false, true}) {
+    BackupWorld world;
+    ModelCluster& cluster = world.cluster;
+    world.Play({[&] { world.Backup(); },
+                [&] {
+                  cluster.Write({{"a", "1"}});
+                },
+                [&] {
+                  cluster.Write({{"a", ""}, {"b", "1"}});
+                },
+                [] {}});
+    if (recovers) {
+      cluster.Recover(2);
+      cluster.Write({{"a", ""}});
+    } else {
+      cluster.Compact(3);
+    }
+    world.Play({[&] { world.Write(1); }, [] {}});
+    const Outcome newest = world.Restore({.newest = true});
+    EXPECT_EQ(newest.reason, recovers ? "BackupNotFound" : "") << newest.message;
+    EXPECT_EQ(world.progress.needs_base_backup, recovers);
+  }
+}
+
 // An archiver of 0.2.0 stayed on its line, and so does one that comes back too late to notice.
 TEST_F(TimelinesTest, ALostBackupIsNotMixedWithTheArchiveOfTheNewHistory) {
   world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(5); }, [] {}});
