@@ -12,7 +12,7 @@ namespace resources = kube::resources;
 // The report of every backup pod, regardless of its command.
 constexpr const char* kResolution =
     R"({"newestRevision":7,"points":[{"location":"default/a/u/20260101T000000Z-7","revision":7,)"
-    R"("timeline":"initial","time":"2026-01-01T00:00:00Z","abandoned":false}]})";
+    R"("timeline":"initial","time":"2023-11-14T22:13:20Z","abandoned":false}]})";
 constexpr const char* kReport =
     R"({"location":"default/a/u/20260101T000000Z-7","revision":7,"member":"a-1","clusterId":"abc",)"
     R"("serverVersion":"3.6.0","sha256":"00","sizeBytes":100,"storedBytes":40,"ok":true,)"
