@@ -185,6 +185,9 @@ bool Drill::ApproveFirstChoice() {
   expected_.exactly.reset();
   expected_.is_undo = action == "Undo";
   expected_.warning = kube::Text(*choice, "/warning");
+  // A recovery from adopted volumes gives the data that the user was warned of then.
+  if (action == "Adopt") expected_.adoption_warning = expected_.warning;
+  if (action == "Recover") expected_.warning += expected_.adoption_warning;
   scene().Annotate(kApprove, id);
   return true;
 }

@@ -92,6 +92,7 @@ class Drill {
     bool needs_no_approval = false;
     int approvals = 0;
     std::string warning{};  // of the last approved choice
+    std::string adoption_warning{};
   };
   struct Acknowledged {
     WriteId write = 0;
