@@ -65,6 +65,8 @@ void ResponseTask::WriteInParts(std::size_t ahead_bytes) {
 
 Result<bool> ResponseTask::WriteItems(mvcc::ReadBudget& budget) {
   for (; next_ < items_.size(); ++next_) {
+    // Cached ranges cost almost no budget, so many of them would make one part beyond the window.
+    if (in_parts_ && out_.size() >= ahead_bytes_ && written_bytes() < size_) return false;
     if (!TRY(Write(items_[next_], budget))) return false;
   }
   out_.tail() += std::exchange(tail_, {});

@@ -159,6 +159,18 @@ TEST_F(LargeResponseTest, PartsOfATxnGiveTheSameBytes) {
   EXPECT_TRUE(Joined(parts) == ReadWhole(reads, request, Term{2}).value());
 }
 
+TEST_F(LargeResponseTest, ManyCachedRangesDoNotMakeOneLargePart) {
+  ASSERT_TRUE(machine_.Put("m", std::string(200'000, 'v')).ok());
+  std::string text;
+  for (int i = 0; i < 100; ++i) text += "success { request_range { key: 'm' range_end: 'n' } }";
+  const auto request = Parse<etcdserverpb::TxnRequest>(text);
+  const Reads& reads = machine_.applier().reads();
+  const std::string expected = ReadWhole(reads, request, Term{2}).value();
+  const Parts parts = ReadInParts(*reads.StartTxn(request, Term{2})).value();
+  for (const std::string& part : parts) EXPECT_LT(part.size(), 2U << 20U);
+  EXPECT_TRUE(Joined(parts) == expected);
+}
+
 // The index keeps no counters for the revision before a change of the lease.
 TEST_F(LargeResponseTest, RowsWhoseCountersTheIndexLacksAreMeasuredExactly) {
   PutLeased("k1");
