@@ -18,7 +18,7 @@ namespace {
 
 namespace failure = quorate::backup::failure;
 
-constexpr std::chrono::minutes kStepRetryDelay{1};  // after a failure
+constexpr std::chrono::minutes kStepRetryDelay{1};        // after a failure
 constexpr std::chrono::seconds kArchiveCatchUpDelay{10};  // after the first miss of a point
 // Replaying weeks of archive takes hours, and a pod that is killed starts over. quoratectl has its
 // own timeouts for a store that hangs.
