@@ -229,7 +229,8 @@ std::vector<std::string> FolderAndAncestors(const StoreContents& contents,
     if (std::ranges::find(folders, other) == folders.end()) folders.push_back(other);
   };
   for (std::size_t next = 0; next < folders.size();) {
-    const std::string child = folders[next++];  // `add` moves them
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): `add` moves the folders
+    const std::string child = folders[next++];
     for (const snapshot::StoredTimeline& own : records) {
       if (own.folder != child) continue;
       // A cluster that is re-created on its volumes records the same timelines again.
