@@ -3,7 +3,13 @@ import statistics
 from argparse import Namespace
 
 from groups.group import Group, Row, Run, Values
-from groups.large import backup_and_restore, fill_page_cache, large_cluster, large_disk_gb, load
+from groups.large import (
+    backup_and_restore,
+    fill_page_cache,
+    large_cluster,
+    large_disk_gb,
+    load,
+)
 
 ROUNDS = 3  # on one loaded member, because the load takes much longer than a round
 
