@@ -25,7 +25,7 @@ std::set<std::string> LargeFilesIn(const std::string& path) {
 TEST(HistoryLoaderTest, TheRowsAreReadableAndEvenAFullCompactionKeepsTheirFiles) {
   const test::ScratchDirectory root;
   const std::string path = root.path() + "/store";
-  std::mt19937_64 random(1);
+  std::mt19937_64 random(1);  // NOLINT: a fixed seed replays
   std::string value;
   while (value.size() < 100'000) AppendBigEndian64(value, random());
   HistoryLoader loader(root.path());
