@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "operator/api/truncated_name.h"
 #include "operator/cluster/plan/approval.h"
+#include "operator/model/approval.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -91,7 +91,7 @@ std::vector<VolumeSet> EarlierVolumeSets(const View& view) {
 }
 
 std::string AdoptionIdOf(const View& view, const VolumeSet& set) {
-  return "plan-" + api::ShortHash(view.desired().uid() + " Adopt " + NamesOf(set.volumes));
+  return model::MakePlanId(view.desired().uid() + " Adopt " + NamesOf(set.volumes));
 }
 
 const VolumeSet* FindApprovedSet(const View& view, const std::vector<VolumeSet>& sets) {
