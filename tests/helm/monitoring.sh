@@ -43,7 +43,7 @@ while read -r metric; do
     fail "the dashboard asks for $metric, which is not exported"
 done <"$WORK/metrics"
 
-# Whoever gets an alert finds its metric in a panel. The two exceptions only say whether an alert applies.
+# The metric of every alert has a panel. The two exceptions only say whether an alert applies.
 grep -oE '\b(etcd|quorate)_[a-z_]+' "$CHART/templates/rules.yaml" | sed 's/_bucket$//' | sort -u |
   grep -vxE 'quorate_operator_(backup_scheduled|build_info)' >"$WORK/alerted"
 missing=$(comm -23 "$WORK/alerted" "$WORK/metrics")
