@@ -1,4 +1,5 @@
 """Real members and their command lines, for the tests in this directory."""
+import fcntl
 import json
 import os
 import pathlib
@@ -28,11 +29,14 @@ def isolate():
 def install(*packages):
     """Makes packages from PyPI importable. Call it before isolate()."""
     folder = CACHE / "python" / ",".join(packages)
-    if not folder.exists():
-        partial = f"{folder}.{os.getpid()}"
-        subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
-                        "--only-binary", ":all:", "--target", partial, *packages], check=True)
-        os.rename(partial, folder)
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with open(f"{folder}.lock", "w") as lock:  # tests that run in parallel need the same packages
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not folder.exists():
+            partial = f"{folder}.{os.getpid()}"
+            subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check",
+                            "--only-binary", ":all:", "--target", partial, *packages], check=True)
+            os.rename(partial, folder)
     sys.path.insert(0, str(folder))
 
 
