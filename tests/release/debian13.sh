@@ -5,26 +5,25 @@
 #        tests/release/debian13.sh rollback             members of this build and of release 0.4.0 use each other's files
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-ROOT=$PWD
 
-on_debian13() {
+# build_on_debian13 TARGET...
+build_on_debian13() {
   # shellcheck disable=SC2016  # the inner shell expands these
   deploy/debian13.sh bash -euo pipefail -c 'ROOT=$PWD; . deploy/lib/output.sh; . deploy/lib/build.sh
     deploy/packages.sh build cluster tests
-    deploy/local/parts.sh etcd >/dev/null
-    build quorate-server quoratectl quorate-faults quorate-move-to-level
-    exec python3 -B "$@"' bash "$@"
+    build quorate-server quoratectl "$@"' bash "$@"
 }
 
 case ${1:-} in
-  faults) on_debian13 tests/storage_faults/sweep.py "${@:2}" ;;
+  faults)
+    build_on_debian13 quorate-faults quorate-move-to-level
+    deploy/debian13.sh deploy/local/parts.sh etcd >/dev/null
+    deploy/debian13.sh python3 -B tests/storage_faults/sweep.py "${@:2}"
+    ;;
   rollback)
-    PARTS="" LOGS=$(mktemp -d)
-    trap 'rm -rf "$LOGS"' EXIT
-    # shellcheck source=/dev/null
-    for file in deploy/lib/output.sh tests/e2e/{lib,old_release}.sh; do . "$file"; done
-    image=$(release_image 2a9d5df1)
-    on_debian13 tests/server/app/scripts/mixed_releases.py "$image"
+    image=$(tests/peers/install-release 2a9d5df1)
+    build_on_debian13
+    deploy/debian13.sh python3 -B tests/server/app/scripts/mixed_releases.py "$image"
     ;;
   *) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 2 ;;
 esac
