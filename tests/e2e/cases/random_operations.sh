@@ -49,6 +49,7 @@ for ((n = 1; n <= OPERATIONS; n++)); do
     delete_pod | kill | lose_volume | drain | move_leader)
       wait_for "no task is left" 600 idle >/dev/null
       wait_ready c $size 600 >/dev/null
+      wait_for "all members respond" 600 members_agree c >/dev/null  # the status may not show the last fault yet
       ;;
   esac
   tell "$n: $kind"

@@ -46,9 +46,12 @@ nothing_left() {
 wait_for "the read-only cluster and its volume are deleted" 60 nothing_left
 
 tell "--- the first store loses everything"
+stored_spec() { status_of c '.metadata.annotations["quorate.dev/stored-manifests"] | fromjson | .near'; }
+with_archive=$(stored_spec)
 kn patch etcdcluster c --type=json -p '[{"op": "remove", "path": "/spec/archive"}]' >/dev/null
 archive_gone() { not_found object pods/c-archive; }
 wait_for "nothing is archived any more" 60 archive_gone
+wait_for "the changed spec is in the store" 60 differs "$with_archive" stored_spec
 for key in $(s3_keys); do s3 DELETE "/$BUCKET/$key"; done
 expect_nothing "what the first store has" s3_keys
 apply_cluster restored 1 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\": \"base\"}, \"revision\": $revision}}}"
