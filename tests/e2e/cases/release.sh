@@ -2,7 +2,7 @@
 # the main job. Then everything but the bucket is lost, and the cluster is recovered as docs/troubleshoot/new-kubernetes.md says.
 # shellcheck shell=bash source=../disasters.sh
 . "$HERE/disasters.sh"
-"$ROOT/deploy/local/parts.sh" registry release krew minio >/dev/null
+GOMAXPROCS=$(nproc) "$ROOT/deploy/local/parts.sh" registry release krew minio >/dev/null
 "$ROOT/deploy/packages.sh" release >&2
 # shellcheck source=../../../deploy/lib/debian.sh
 . "$ROOT/deploy/lib/debian.sh"
@@ -24,8 +24,8 @@ printf 'server = "http://%s"\n[host."http://%s"]\n' "$REGISTRY" "$REGISTRY" >"$s
 export COSIGN_PASSWORD=test
 "$PARTS/cosign" generate-key-pair 2>/dev/null
 "$PARTS/cosign" generate-key-pair --output-key-prefix other 2>/dev/null
-"$ROOT/deploy/release.sh" --push "$REGISTRY/etcd" --plain-http --key cosign.key --output "$DIST" --project-url https://example.com/quorate \
-  --no-refresh  # other tests use this machine's libraries and build directory
+GOMAXPROCS=$(nproc) "$ROOT/deploy/release.sh" --push "$REGISTRY/etcd" --plain-http --key cosign.key --output "$DIST" \
+  --project-url https://example.com/quorate --no-refresh  # other tests use this machine's libraries and build directory
 
 tell "--- signatures, checksums and SBOM"
 IMAGE=$REGISTRY/etcd/quorate:$VERSION
