@@ -191,7 +191,6 @@ nav:
       - internals/life-of-a-list.md
       - internals/reads-and-watches.md
       - internals/storage.md
-      - internals/queue-sizes.md
       - internals/consistency-checks.md
       - internals/raft.md
       - internals/benchmarks.md
