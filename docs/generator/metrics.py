@@ -96,7 +96,7 @@ def metrics_page() -> str:
         "Some of [etcd's metrics are missing](differences.md#missing-metrics).",
         metrics_table("server"),
         "## Archiver",
-        "The pod that does [continuous archiving](../backup/archiving.md) serves these on port 2381.",
+        "The [archiver](../backup/point-in-time-recovery.md) serves these on port 2381.",
         metrics_table("backup"),
     ]
     return render("Metrics", "the help texts in the source code", introduction, parts)
