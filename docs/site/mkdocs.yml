@@ -77,15 +77,13 @@ nav:
       - quoratectl top: operate/top.md
       - Scaling and hibernation: operate/scaling.md
       - Rolling updates: operate/rolling-updates.md
-      - Maintenance windows: operate/maintenance-windows.md
       - Member replacement: operate/member-replacement.md
       - Node drains and PodDisruptionBudget: operate/nodes.md
       - Sizing: operate/sizing.md
       - Memory and overload: operate/overload.md
       - Sharing a cluster: operate/sharing.md
       - Quotas by key prefix: operate/quotas.md
-      - Storage and volume expansion: operate/storage.md
-      - Compaction and quota: operate/compaction.md
+      - Storage and compaction: operate/storage.md
       - Pod customization: operate/pods.md
       - TLS certificates: operate/tls.md
       - Authentication, users and roles: operate/authentication.md
@@ -114,7 +112,6 @@ nav:
       - Retention: backup/retention.md
       - Backup encryption: backup/encryption.md
       - Off-site copies: backup/copies.md
-      - Continuous archiving: backup/archiving.md
       - Point-in-time recovery: backup/point-in-time-recovery.md
       - Restore into a new cluster: backup/restore-new-cluster.md
       - Restore in place: backup/restore-in-place.md
