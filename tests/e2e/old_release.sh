@@ -12,23 +12,11 @@ release_tree() {
   printf '%s' "$tree"
 }
 
-# release_image COMMIT [ARCHIVE]: prints the name of the release's image archive. Without ARCHIVE, the release's own scripts
-# build it once, which takes up to half an hour.
+# release_image COMMIT [ARCHIVE]: prints the path of the release's image archive. Without ARCHIVE, it is built once.
 release_image() {
-  local file=${2:-${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$1.tar} tree version
-  if [ ! -s "$file" ]; then
-    [ -z "${2:-}" ] || fail "there is no image archive $file"
-    tell "building the release $1; later runs take $file" >&2
-    tree=$(release_tree "$1") || return 1
-    version=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$tree/CMakeLists.txt")
-    ROOT=$tree bash -euo pipefail -c '
-      . "$ROOT/deploy/lib/output.sh"
-      . "$ROOT/deploy/lib/build.sh"
-      build quorate-server quoratectl quorate-operator
-      "$ROOT/deploy/image.sh" --no-load --output "$0" --tag "$1"' "$file" "$REPOSITORY:$version" >"$LOGS/build.txt" 2>&1 ||
-      { tail -20 "$LOGS/build.txt" >&2; fail "the release $1 cannot be built"; }
-  fi
-  printf '%s' "$file"
+  [ -n "${2:-}" ] || { "$ROOT/tests/peers/install-release" "$1"; return; }
+  [ -s "$2" ] || fail "there is no image archive $2"
+  printf '%s' "$2"
 }
 
 load_image() {

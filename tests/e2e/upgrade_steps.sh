@@ -101,6 +101,7 @@ finished() { kn get etcdrestores,etcdtasks,etcdbackups -o json | jq -c '.items[]
 change_operator() {
   local leader
   start_writer three writer
+  wait_for "no base backup is running" 180 lacks 'null|Pending|Running' look etcdbackups '.items[].status.phase'
   remember_objects
   finished >"$LOGS/finished.txt"
   leader=$(lease_holder)
