@@ -103,6 +103,15 @@ node_ready() {  # by its own word and by Kubernetes': what Kubernetes knows of a
   api "$API_URL/api/v1/nodes/node$1" | jq -e '.status.conditions[] | select(.type == "Ready" and .status == "True")'
 }
 
+# Without localStorageCapacityIsolation the kubelet reports no ephemeral storage, so the test restore of a large database,
+# which requests some, could never be scheduled.
+report_ephemeral_storage() {
+  local free
+  free=$(df -Pk "$STATE" | awk 'NR == 2 {print "{\"ephemeral-storage\": \"" $4 "Ki\"}"}')
+  api --fail -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' "$API_URL/api/v1/nodes/node$1/status" \
+    -d "{\"status\": {\"capacity\": $free, \"allocatable\": $free}}"
+}
+
 start_containerd() {
   local k=$1
   mkdir -p "$STATE/node$k"

@@ -60,6 +60,7 @@ start_cluster() {
   wait_until "the default service account" 60 "$LOGS/kube-controller-manager.log" default_account_exists
   for ((k = 1; k <= NODES; k++)); do
     wait_until "node$k" 90 "$LOGS/kubelet-node$k.log" node_ready "$k"
+    report_ephemeral_storage "$k"
     say "node$k: ready"
   done
 }
@@ -120,5 +121,6 @@ start_node() {
   import_pause "$1"
   start_kubelet "$1"
   wait_until "node$1" 90 "$LOGS/kubelet-node$1.log" node_ready "$1"
+  report_ephemeral_storage "$1"
   say "node$1: ready"
 }
