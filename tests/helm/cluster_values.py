@@ -164,8 +164,17 @@ class ClusterValuesTest(unittest.TestCase):
                             f"{argo}: Validate=false,Delete=false,Prune=false\n{flux}: disabled")
         self.assertCountEqual(json.loads(objects["EtcdCluster"]["metadata"]["annotations"][RECORD])["objects"],
                               ["EtcdUser/c-app", "EtcdRole/c-app", "EtcdBackupSchedule/c"])
-        own = render(protected + "{helm.sh/resource-policy: keep}")["EtcdCluster"]["metadata"]["annotations"]
-        self.assert_has(own, f"{{{argo}: Delete=false, {flux}: null, {RECORD}: '{{}}'}}")
+
+    def test_an_own_prune_setting_replaces_only_that_of_its_tool(self) -> None:
+        argo, flux = "argocd.argoproj.io/sync-options", "kustomize.toolkit.fluxcd.io/prune"
+        policy = "helm.sh/resource-policy"
+        kept = {argo: "Delete=false,Prune=false", flux: "disabled", policy: "keep"}
+        protected = EVERY_KIND + "\nspec: {deletionProtection: true}\ncommonAnnotations: "
+        for own in ({policy: "keep"}, {policy: ""}, {flux: "enabled"}, {argo: "Delete=confirm,Prune=confirm"}):
+            with self.subTest(own):
+                objects = render(protected + json.dumps(own))
+                self.assertEqual(objects["EtcdUser"]["metadata"]["annotations"], kept | own)
+                self.assertEqual(objects["EtcdCluster"]["metadata"]["annotations"][RECORD], "{}")
 
     def test_reused_values_without_a_backup_section_get_the_schedule(self) -> None:
         with tempfile.TemporaryDirectory() as directory:

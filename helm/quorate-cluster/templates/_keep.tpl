@@ -1,4 +1,4 @@
-{{- /* Non-empty if commonAnnotations say what may be pruned. The chart and the operator then leave that to the user. */}}
+{{- /* Non-empty if commonAnnotations say what may be pruned. The operator then deletes no removed object. */}}
 {{- define "quorate-cluster.hasOwnPrunePolicy" -}}
 {{- $own := default dict (include "quorate-cluster.commonMetadata" . | fromJson).annotations }}
 {{- if or (pick $own "helm.sh/resource-policy" "kustomize.toolkit.fluxcd.io/prune")
@@ -7,7 +7,7 @@
 
 {{- /*
 The annotations with which Helm, Argo CD and Flux keep an object of a protected release, as JSON. The argument is that of
-quorate-cluster.metadata.
+quorate-cluster.metadata. A setting in commonAnnotations replaces only that of the same tool.
 */}}
 {{- define "quorate-cluster.keepAnnotations" -}}
 {{- $chart := index . 0 }}
@@ -15,13 +15,14 @@ quorate-cluster.metadata.
 {{- $keep := dict }}
 {{- if and (hasPrefix "Etcd" $kind) ($chart.Values.spec).deletionProtection }}
   {{- $argo := "argocd.argoproj.io/sync-options" }}
-  {{- $own := include "quorate-cluster.commonMetadata" $chart | fromJson | dig "annotations" $argo "" }}
-  {{- $options := list $own (contains "Delete=" $own | ternary "" "Delete=false") }}
-  {{- if not (include "quorate-cluster.hasOwnPrunePolicy" $chart) }}
-    {{- $options = append $options "Prune=false" }}
-    {{- $_ := set $keep "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
-    {{- /* helm uninstall must still delete a cluster whose protection was turned off with kubectl. */}}
-    {{- if ne $kind "EtcdCluster" }}{{ $_ := set $keep "helm.sh/resource-policy" "keep" }}{{ end }}
+  {{- $own := default dict (include "quorate-cluster.commonMetadata" $chart | fromJson).annotations }}
+  {{- $_ := set $keep "kustomize.toolkit.fluxcd.io/prune" "disabled" }}
+  {{- /* helm uninstall must still delete a cluster whose protection was turned off with kubectl. */}}
+  {{- if ne $kind "EtcdCluster" }}{{ $_ := set $keep "helm.sh/resource-policy" "keep" }}{{ end }}
+  {{- range keys $own }}{{ $_ := unset $keep . }}{{ end }}
+  {{- $options := list (get $own $argo) }}
+  {{- range list "Delete=" "Prune=" }}
+    {{- if not (get $own $argo | contains .) }}{{ $options = append $options (print . "false") }}{{ end }}
   {{- end }}
   {{- $_ := set $keep $argo (compact $options | join ",") }}
 {{- end }}
