@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 
 #include "foundation/base/exit_code.h"
 #include "operator/cluster/plan/evidence.h"
@@ -21,25 +22,43 @@ constexpr auto kImagePulledWithin = minutes(2);  // including the kubelet's othe
 constexpr auto kScheduledWithin = minutes(5);    // an autoscaler may add a node first
 constexpr auto kServesWithin = minutes(10);      // a long WAL is replayed first
 // A single-member cluster has no other members that still run the previous spec. So the previous
-// spec is kept until the new one has run for this long.
+// spec is kept until the new one has run for this long, or a later one waits for approval.
 constexpr auto kSingleMemberSoakTime = minutes(10);
 
 bool Counts(const View& view, const MemberView& member) {
   return member.slot != nullptr && !member.leaving && view.IsVoter(member);
 }
 
-// Whether every member is serving with the spec that the operator currently applies.
-bool IsServed(const View& view) {
+// Whether every member is serving with this revision, a single one for at least `soak_time`.
+bool IsServed(const View& view, const std::string& revision, std::optional<minutes> soak_time) {
   if (!view.AllQuiet() || view.voters() != view.spec().replicas) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     const PodFacts* pod = member.pod();
     if (member.leaving || member.slot == nullptr) return true;
     if (pod == nullptr || !pod->ready || pod->terminating || pod->starts_new) return false;
-    if (pod->revision != view.desired().revision) return false;
-    return view.voters() > 1 || !pod->ready_changed ||
-           view.now() - *pod->ready_changed >= kSingleMemberSoakTime ||
+    if (pod->revision != revision) return false;
+    return view.voters() > 1 || !soak_time || !pod->ready_changed ||
+           view.now() - *pod->ready_changed >= *soak_time ||
            view.desired().cluster.status.update.served.empty();
   });
+}
+
+void RecordServed(const Desired& served, api::UpdateStatus& record) {
+  if (record.served == served.revision) return;
+  record.served_spec = model::WritePodParts(served.spec());
+  record.served = record.served_spec.empty() ? "" : served.revision;
+}
+
+// While an update waits for approval, backups and restores take the served spec for the approved
+// one. So it must be the one that the members run, even if the user changed it again before it was
+// recorded.
+void RecordSpecOfMembers(const View& view, api::UpdateStatus& record) {
+  const auto member = std::ranges::find_if(view.members(), [&](const MemberView& one) {
+    return Counts(view, one) && one.pod() != nullptr && one.pod()->revision != record.served;
+  });
+  if (member == view.members().end()) return;
+  const Desired running = DesiredForPod(view.desired(), view.observed(), {.slot = member->name});
+  if (IsServed(view, running.revision, std::nullopt)) RecordServed(running, record);
 }
 
 // Whether the previous spec's server may be unable to read the data.
@@ -127,12 +146,12 @@ api::UpdateStatus NextUpdate(const View& view) {
   record.awaited_approval = awaited ? awaited->id : "";
   record.pending_backup = PendingBackup(view.observed());
   record.tasks = AdmitTasks(view);
-  if (IsServed(view)) {
-    if (given_up || record.served == view.desired().revision) return record;
-    record.served_spec = model::WritePodParts(view.spec());
-    record.served = record.served_spec.empty() ? "" : view.desired().revision;
+  if (given_up) return record;
+  if (IsServed(view, view.desired().revision, kSingleMemberSoakTime)) {
+    RecordServed(view.desired(), record);
     return record;
   }
+  if (awaited) RecordSpecOfMembers(view, record);
   const MemberView* first = FindFailedCanary(view);
   if (first == nullptr || !HasFailed(view, *first)) return record;
   record.failed = view.desired().revision;

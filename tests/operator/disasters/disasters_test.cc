@@ -168,6 +168,14 @@ TEST(RecreationTest, ARebuildLacksAnUnapprovedUpdate) {
   ExpectOutcomes(drill, {"rebuild: the served spec"});
 }
 
+TEST(RecreationTest, ARebuildHasTheUpdateJustBeforeAnUnapprovedOne) {
+  Drill drill(1, {.replicas = 1});
+  drill.ChangeSpec({{"config", {{"snapshotCount", 5000}}}});
+  drill.RequestUpdate();
+  drill.Rebuild();
+  ExpectOutcomes(drill, {"rebuild: the served spec"});
+}
+
 TEST(RecreationTest, ASecondRebuildNeedsNoBaseBackup) {
   Drill drill(1, {.replicas = 1, .authenticates = true});
   drill.HoldBaseBackups(true);

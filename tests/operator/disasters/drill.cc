@@ -97,12 +97,6 @@ void Drill::ChangeSpec(const Json& patch) {
 }
 
 void Drill::RequestUpdate() {
-  AwaitAllMembers();
-  // The last update of a single member counts as served only when it can no longer be rolled back.
-  if (spec()["replicas"] == 1) {
-    LetStoresCatchUp();
-    scene().clock().Advance(std::chrono::minutes(10));
-  }
   ChangeSpec({{"update", {{"policy", "Manual"}}}});
   LetStoresCatchUp();
   Log("* an update is requested");

@@ -117,6 +117,22 @@ TEST_F(UpdateTest, AnApprovalDoesNotComeBackAfterAnEditAndItsRevert) {
   EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; })) << cluster_.Trouble();
 }
 
+TEST_F(UpdateTest, AnUnapprovedUpdateIsComparedWithTheSpecThatASingleMemberRuns) {
+  Begin({{"replicas", 1}, {"update", {{"policy", "Manual"}}}});
+  const auto served = [&] { return kube::Text(cluster_.Status(), "/update/servedSpec"); };
+  const std::string first = served();
+  LogMore();
+  Approve();
+  Pass(30);
+  ASSERT_EQ(MembersWith("--log-level=debug"), 1);
+  EXPECT_EQ(served(), first) << "the update can still be rolled back";
+  cluster_.ChangeSpec([](Json& spec) { spec["version"] = "0.1.1"; });
+  EXPECT_THAT(served(), HasSubstr("Debug"));
+  Pass(1);
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/choices/0/description"),
+              testing::EndsWith(R"(It changes version from "0.1.0" to "0.1.1".)"));
+}
+
 TEST_F(UpdateTest, DeletedPodsKeepTheirSpecsInTheMiddleOfAnUpdate) {
   Begin({{"update", {{"canary", "2h"}}}});
   cluster_.ChangeSpec([](Json& spec) { spec["version"] = "0.1.1"; });
