@@ -499,7 +499,8 @@ KubeAnswer KubeStore::Store(const KubeKind& kind, const Json& live, Json object,
       object["metadata"]["generation"] = op::kube::Number(live, "/metadata/generation") + 1;
     }
     if (object == live) return {200, {}, Get(resource, op::kube::RefOf(live))};
-    if (context.subresource.empty()) {
+    // For the status of a cluster, admission stands in for the schema.
+    if (context.subresource.empty() || resource == resources::kEtcdClusters) {
       if (KubeAnswer refused = Admit(kind, object); refused.code != 200) return refused;
     }
   }

@@ -97,6 +97,25 @@ Result<std::optional<Json>> ApplyClusterStatus(kube::Client& live, const api::Et
   return std::move(applied).error();
 }
 
+// Removes what the CRDs of 0.4 reject, if `error` is such a rejection. Returns whether the status
+// has changed.
+bool FitOlderCrds(const Error& error, api::ClusterStatus& status) {
+  // Server-side apply does not prune unknown fields. It fails, and only the text gives the cause.
+  const bool lacks_field = error.message.find("field not declared in schema") != std::string::npos;
+  if (!lacks_field && kube::ReasonOf(error) != kube::Reason::kInvalid) return false;
+  const api::ClusterStatus rejected = status;
+  // The choices after Adopt go too, so that none of them looks like the best one. The message still
+  // has the ID of the first.
+  status.choices.erase(
+      std::ranges::find(status.choices, api::ChoiceAction::kAdopt, &api::Choice::action),
+      status.choices.end());
+  if (lacks_field) {
+    status.reached.images.clear();
+    for (api::Choice& choice : status.choices) choice.side.clear();
+  }
+  return status != rejected;
+}
+
 double ConditionValue(api::ConditionStatus status) {
   switch (status) {
     case api::ConditionStatus::kTrue:
@@ -313,13 +332,7 @@ Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
   api::EtcdCluster told = cluster;
   told.status = status;
   auto applied = ApplyClusterStatus(live_, told, from_cache);
-  std::vector<api::Choice>& choices = told.status.choices;
-  const auto adopt = std::ranges::find(choices, api::ChoiceAction::kAdopt, &api::Choice::action);
-  if (!applied.ok() && kube::ReasonOf(applied.error()) == kube::Reason::kInvalid &&
-      adopt != choices.end()) {
-    // The CRDs of 0.4 reject this action. The later choices go too, so that none of them looks like
-    // the best one. The message still has the ID of the first.
-    choices.erase(adopt, choices.end());
+  if (!applied.ok() && FitOlderCrds(applied.error(), told.status)) {
     if (told.status == cluster.status) return {};
     applied = ApplyClusterStatus(live_, told, from_cache);
   }

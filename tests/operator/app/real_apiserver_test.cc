@@ -167,6 +167,19 @@ spec: {clusterRef: {name: a}, storeRef: {name: s}, deletionPolicy: Delete}
   EXPECT_NE(Log().find("the EtcdBackup CRD is being deleted"), std::string::npos) << Log();
 }
 
+// The cluster controller recognizes older CRDs by this text.
+TEST_F(RealApiServerTest, AStatusFieldThatTheCrdLacksIsRejectedAndNotPruned) {
+  InstallCrds();
+  ASSERT_EQ(Apply(kCluster), "");
+  Json cluster = kube::MakeObject(resources::kEtcdClusters, {"default", "a"});
+  cluster["metadata"]["uid"] = kube::Uid(Get(resources::kEtcdClusters, "a"));
+  cluster["status"]["reached"]["later"] = "x";
+  const auto written = client_->ApplyStatus(resources::kEtcdClusters, cluster);
+  ASSERT_FALSE(written.ok());
+  EXPECT_NE(written.error().message.find("field not declared in schema"), std::string::npos)
+      << written.error().message;
+}
+
 TEST_F(RealApiServerTest, TheSeedIsMadeAndEverythingIsSaid) {
   InstallCrds();
   auto program = StartOperator();

@@ -119,6 +119,22 @@ class TotalLossTest : public testing::Test {
   controllers::restore::RestoreController restores_{client_, client_, cluster_.clock, events_};
 };
 
+TEST_F(TotalLossTest, BothSidesOfAForkAreOfferedWithOlderCrds) {
+  Begin("Manual");
+  for (auto& point : stored_.points) point.side = point.location;
+  cluster_.api.SetAdmission([](const kube::Resource& /*resource*/, const Json& object) {
+    return kube::Find(object, "/status/choices/0/side") ? "field not declared in schema" : "";
+  });
+  LoseAll();
+  Pass(70);
+  ASSERT_EQ(Choices().size(), 2U) << Message();
+  EXPECT_FALSE(Choices()[0].contains("side"));
+  EXPECT_THAT(Message(), HasSubstr("two clusters have continued this data"));
+  const std::string restore = Approve(Choices()[1]);
+  Pass(5);
+  EXPECT_EQ(RestoreField(restore, "/spec/source/path"), "db/a/monday");
+}
+
 TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
   Begin("Manual");
   LoseAll();
