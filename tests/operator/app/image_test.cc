@@ -212,6 +212,41 @@ TEST_F(OperatorImageTest, AMissingPullSecretIsNamedAndALateOneHealsThePods) {
   expect_healing();
 }
 
+TEST_F(OperatorImageTest, PodsAreNotRecreatedForAPullSecretThatAWebhookRemoves) {
+  CreateSecret();
+  RunOperator("quorate:abc");
+  Create();
+  PullOnlyIf([](const Json& /*pod*/) { return false; });
+  scene_.after_each_second = [this, pull = scene_.after_each_second] {
+    for (const std::string& name : scene_.Names(resources::kPods)) {
+      scene_.api.Mutate(resources::kPods, {"default", name},
+                        [](Json& pod) { pod["spec"].erase("imagePullSecrets"); });
+    }
+    pull();
+  };
+  DeletePods();
+  const auto uids = [this] { return std::vector{kube::Uid(Member()), kube::Uid(Archiver())}; };
+  const auto stuck = uids();
+  EXPECT_THAT(stuck, testing::Each(testing::Ne("")));
+  scene_.Pass(60);
+  EXPECT_EQ(uids(), stuck);
+  EXPECT_THAT(kube::Text(scene_.Cluster(), "/status/message"),
+              HasSubstr("the pod lacks the pull Secret regcred"));
+}
+
+TEST_F(OperatorImageTest, TheStatusIsWrittenWithOlderCrdsAndGetsTheImagesAfterTheirUpgrade) {
+  scene_.api.SetAdmission([](const kube::Resource& /*resource*/, const Json& object) {
+    return kube::Find(object, "/status/reached/images") ? "field not declared in schema" : "";
+  });
+  RunOperator("quorate:abc");
+  Create();
+  EXPECT_EQ(scene_.Condition("Ready"), "True") << scene_.Diagnostics();
+  EXPECT_THAT(kube::TextMap(scene_.Cluster(), "/status/reached/images"), testing::IsEmpty());
+  scene_.api.SetAdmission({});
+  scene_.Pass(30);
+  EXPECT_EQ(kube::TextMap(scene_.Cluster(), "/status/reached/images").size(), 1U);
+}
+
 TEST_F(OperatorImageTest, TheServiceAccountsPullSecretsStayAndALateOneRestartsNobody) {
   Json account = kube::MakeObject(resources::kServiceAccounts, {"default", "default"});
   account["imagePullSecrets"][0]["name"] = "team";
