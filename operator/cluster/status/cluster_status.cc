@@ -166,6 +166,14 @@ void ShowAsDown(std::vector<api::MemberSummary>& members) {
   }
 }
 
+// Without a quorum the last count stays. A restore records it for its undo, so if there is none,
+// the stopped members are counted before their EtcdMembers are deleted.
+int LastKnownVoters(const View& view) {
+  const int before = view.desired().cluster.status.voters;
+  const bool is_stopped_for_restore = view.desired().history.order && !HasPods(view);
+  return view.list_known() || (before == 0 && is_stopped_for_restore) ? view.voters() : before;
+}
+
 // Sets the counts and lists of members.
 void FillMembers(const View& view, const PlannedDowntime& downtime, api::ClusterStatus& status) {
   std::string oldest;
@@ -199,7 +207,7 @@ void FillMembers(const View& view, const PlannedDowntime& downtime, api::Cluster
     }
   }
   KeepOrder(view.desired().cluster.status.members, status.members);
-  status.voters = view.list_known() ? view.voters() : view.desired().cluster.status.voters;
+  status.voters = LastKnownVoters(view);
   status.learners = view.list_known() ? view.learners() : 0;
   if (!view.formed()) newest.clear();  // without data any version can be chosen
   // An older operator wrote etcd's version here, and no newest version. Then the old value is not
@@ -338,6 +346,13 @@ void ShowAsPlanned(const plan::Plan& plan, const PlannedDowntime& downtime, api:
   const bool one = downtime.members().size() == 1;
   step.reason = names + (one ? " is restarting" : " are restarting");
   step.waiting_for = one ? "it to be ready" : "them to be ready";
+}
+
+// Labels, annotations and the PodDisruptionBudget are updated between the steps of a replacement.
+bool ContinuesReplacement(const View& view, const api::ClusterStatus& status) {
+  return view.desired().cluster.status.phase == "Repairing" &&
+         (status.phase == "Degraded" || status.phase == "Reconciling") &&
+         !status.plan.step.empty() && status.plan.waiting_for.empty();
 }
 
 std::string PhaseWord(const View& view, const plan::Plan& plan, const Findings& found) {
@@ -511,8 +526,11 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   found.sentence = Sentence(view, plan, status.plan, found);
   if (found.sentence.empty()) found.sentence = found.complaint;
   status.phase = PhaseWord(view, plan, found);
+  const bool still_repairs = ContinuesReplacement(view, status);
+  if (still_repairs) status.phase = cluster.status.phase;
   // The reason for one step of a repair does not say that the cluster is being repaired.
-  if (found.progressing && !found.planned && IsRepair(plan) && !plan.NeedsUser()) {
+  if (found.progressing && !found.planned && (IsRepair(plan) || still_repairs) &&
+      !plan.NeedsUser()) {
     found.sentence = status.phase + ": " + found.sentence;
   }
   status.message = found.sentence;

@@ -130,6 +130,23 @@ TEST_F(RestoreInPlaceTest, TheClusterIsRestoredInPlaceAndTheRestoreIsUndone) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
+TEST_F(RestoreInPlaceTest, AnUndoNeedsAQuorumOfTheMembersNotOfTheReplicasIfTheStatusWasLost) {
+  Order("back", kToMonday);
+  for (int i = 0; i < 100 && !cluster_.MemberNames().empty(); ++i) Pass("back");
+  ASSERT_THAT(cluster_.MemberNames(), IsEmpty());
+  cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [](Json& cluster) {
+    cluster.erase("status");
+    cluster["spec"]["replicas"] = 7;
+  });
+  for (int i = 0; i < 100 && KeptMembers().empty(); ++i) Pass("back");
+  cluster_.ChangeSpec([](Json& spec) { spec["replicas"] = 3; });
+  ASSERT_TRUE(Finish("back")) << Of("back", "message") << cluster_.Trouble();
+  ASSERT_THAT(Of("back", "message"), testing::Not(HasSubstr("no quorum")));
+  Order("undo", {{"undo", true}});
+  ASSERT_TRUE(Finish("undo")) << Of("undo", "message") << cluster_.Trouble();
+  EXPECT_EQ(cluster_.MemberNames(), before_);
+}
+
 TEST_F(RestoreInPlaceTest, TheRestoredRevisionIsRaisedOnlyUpToTheFloor) {
   Order("back", kToMonday);
   std::string arguments;

@@ -397,6 +397,20 @@ TEST_P(OperationStatusTest, ADeletedPodIsAFaultAndEveryFaultHasAMessage) {
   }
 }
 
+TEST_P(OperationStatusTest, AReplacementIsRepairingUntilTheClusterIsReady) {
+  Start();
+  const std::string leader = Status().leader;
+  scene_.api.Delete(resources::kPersistentVolumeClaims, {"default", api::VolumeName(leader)});
+  if (Members() > 1) scene_.api.Delete(resources::kPods, {"default", leader});
+  scene_.Pass(120);
+  std::vector<std::string> phases;
+  for (const api::ClusterStatus& status : written_) {
+    if (phases.empty() ? status.phase == "Repairing" : status.phase != phases.back())
+      phases.push_back(status.phase);
+  }
+  EXPECT_THAT(phases, testing::ElementsAre("Repairing", "Ready")) << History();
+}
+
 TEST_P(OperationStatusTest, TheBackupMetricGoesWithTheLastBackup) {
   Start();
   const auto is_exported = [this] {
