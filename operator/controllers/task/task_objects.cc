@@ -67,6 +67,11 @@ Result<pki::Secrets> ReadSecretsOf(const TaskContext& context) {
       TRY(kube::FindObject(context.live, resources::kSecrets, {ns, api::MembersSecretName(name)}));
   secrets.connection = TRY(
       kube::FindObject(context.live, resources::kSecrets, {ns, api::ConnectionSecretName(name)}));
+  if (context.cluster.spec.tls.client_ca.value_or(false)) {
+    const auto ca = TRY(
+        kube::FindObject(context.live, resources::kSecrets, {ns, api::ClientCaSecretName(name)}));
+    if (ca && pki::IsMadeFor(*ca, context.cluster)) secrets.client_ca = ca;
+  }
   return secrets;
 }
 

@@ -414,5 +414,19 @@ TEST_F(EncryptedTaskTest, CertificatesAreReissuedWithTheSameCaAndNames) {
   EXPECT_EQ(secret("a-tls"), after) << "the operator finds nothing to repair";
 }
 
+TEST_F(EncryptedTaskTest, TheClientCaStaysTrustedThroughARotation) {
+  cluster_.ChangeSpec([](Json& spec) { spec["tls"]["clientCA"] = true; });
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  const auto trusted = [&] {
+    return kube::Text(cluster_.api.Peek(resources::kSecrets, {"db", "a-tls"}),
+                      "/data/client-ca.crt");
+  };
+  const std::string before = trusted();
+  ASSERT_NE(before, "");
+  Put("rotate", {{"rotateCertificates", Json::object()}});
+  EXPECT_THAT(Run("rotate"), StartsWith("Succeeded"));
+  EXPECT_EQ(trusted(), before);
+}
+
 }  // namespace
 }  // namespace quorate::op::controllers
