@@ -91,9 +91,9 @@ std::optional<backup_plan::RunReport> ReportOfStep(const RestoreInput& input,
   if (const auto* blocked = std::get_if<backup::JobBlocked>(&input.job)) {
     wait = SetPhase(input, phase, blocked->message);
   } else if (const auto* running = std::get_if<backup::JobRunning>(&input.job)) {
+    const std::string problem = running->problem.empty() ? "" : ": " + running->problem;
     wait =
-        SetPhase(input, phase,
-                 pod + " is running" + (running->problem.empty() ? "" : ": " + running->problem));
+        SetPhase(input, phase, pod + (running->started ? " is running" : " is pending") + problem);
   } else {
     wait = SetPhase(input, phase, pod + " is starting", RestoreAction::kCreatePod);
   }

@@ -98,6 +98,13 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
          i.safety->meta.created = i.now - model::kRestoreFailsAfter;
        },
        kFailed, restore::RestoreAction::kNone, "nothing was changed"},
+      {"the pod that writes the keys has no node yet",
+       [](restore::RestoreInput& i) {
+         i.restore.spec.mode = api::RestoreMode::kKeys;
+         i.restore.status.phase = kRestoring;
+         i.job = backup_plan::JobRunning{false, "no node", i.now};
+       },
+       kRestoring, restore::RestoreAction::kNone, "is pending: no node"},
       {"the pod that writes the keys never starts",
        [](restore::RestoreInput& i) {
          i.restore.spec.mode = api::RestoreMode::kKeys;
