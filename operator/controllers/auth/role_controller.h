@@ -1,7 +1,7 @@
 // RoleController: reconciles an EtcdRole with the role in etcd.
 //
-// Roles cannot be watched in etcd, so a manual change is reverted at the next resync, within a few
-// minutes.
+// Roles cannot be watched in etcd, so they are polled. A manual change is reverted within a minute
+// if spec.auth.enabled is true, and otherwise within five.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
