@@ -30,6 +30,7 @@ enum Field : std::uint32_t {
   kTimeline = 14,
   kPrevious = 15,
   kForkPoint = 16,
+  kPreviousIsComplete = 17,
 };
 
 // The field of mvccpb.KeyValue with this name.
@@ -106,6 +107,7 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
   if (!head.timeline.empty()) fields::AppendText(front, kTimeline, head.timeline);
   if (!head.previous.empty()) fields::AppendText(front, kPrevious, head.previous.bytes());
   if (!head.fork_point.empty()) fields::AppendText(front, kForkPoint, head.fork_point);
+  if (head.previous.complete()) fields::AppendNumber(front, kPreviousIsComplete, 1);
   front += leases_;
   std::string object(kSegmentMagic);
   const auto keep = [&](std::string_view bytes) -> Status {
@@ -143,6 +145,7 @@ Result<Segment> Segment::Parse(std::string_view object) {
 Status Segment::Check() {
   fields::Reader reader(body_);
   std::int64_t lease = 0;
+  bool previous_is_complete = false;
   while (reader.Next()) {
     if (reader.field() == kCluster) head_.cluster = reader.number();
     if (reader.field() == kLine) head_.line = static_cast<std::uint32_t>(reader.number());
@@ -155,10 +158,12 @@ Status Segment::Check() {
     if (reader.field() == kTimeline) head_.timeline = reader.text();
     if (reader.field() == kPrevious) head_.previous = RevisionDigest(std::string(reader.text()));
     if (reader.field() == kForkPoint) head_.fork_point = reader.text();
+    if (reader.field() == kPreviousIsComplete) previous_is_complete = reader.number() != 0;
     if (reader.field() == kLeaseId) lease = reader.signed_number();
     if (reader.field() == kLeaseTtl) leases_[lease] = reader.signed_number();
   }
   if (reader.malformed()) return BadSegment("its fields cannot be read");
+  if (!head_.previous.empty() && !previous_is_complete) head_.previous.MarkIncomplete();
   snapshot::ArchiveTime before = head_.from;
   std::int64_t reached = head_.first - 1;
   TRY(ForEach([&](const RevisionChanges& changes) -> Status {

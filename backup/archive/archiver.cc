@@ -28,6 +28,16 @@ std::string Span(std::int64_t first, std::int64_t last) {
   return "revisions " + std::to_string(first) + " to " + std::to_string(last);
 }
 
+Result<bool> IsAboveCompactRevision(FollowedMember& member, std::int64_t revision) {
+  etcdserverpb::RangeRequest request;
+  request.set_key(etcdclient::kZeroKey);
+  request.set_revision(revision - 1);
+  request.set_count_only(true);
+  const auto before = member.client().Range(request, member.OptionsWithTimeout(kQueryTimeout));
+  if (!before.ok() && before.error().message != errors::kCompacted) return before.error();
+  return before.ok();
+}
+
 // Whether the position's last revision, which was read again, lacks archived changes although it
 // is not compacted. That happens if a recovered cluster repeats only a part of a lost transaction.
 Result<bool> LacksArchivedChanges(FollowedMember& member, const ArchivePosition& position,
@@ -35,13 +45,7 @@ Result<bool> LacksArchivedChanges(FollowedMember& member, const ArchivePosition&
   RevisionDigest archived;
   for (const PastChange& change : position.tail) archived.Add(change.deleted, change.record);
   if (reread == archived) return false;
-  etcdserverpb::RangeRequest request;
-  request.set_key(etcdclient::kZeroKey);
-  request.set_revision(position.last - 1);
-  request.set_count_only(true);
-  const auto before = member.client().Range(request, member.OptionsWithTimeout(kQueryTimeout));
-  if (!before.ok() && before.error().message != errors::kCompacted) return before.error();
-  return before.ok();
+  return IsAboveCompactRevision(member, position.last);
 }
 
 }  // namespace
@@ -294,6 +298,11 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   if (writer_.empty()) {
     due_.store = clock_.Now() + options_.interval;
     before_writer_ = reread_;
+    if (!reread_.empty()) {
+      // Without an answer the cluster may be lost, and the received changes must still be stored.
+      const Result<bool> complete = IsAboveCompactRevision(member_, position.last);
+      if (!complete.ok() || !*complete) before_writer_.MarkIncomplete();
+    }
     for (const PastChange& change : position.tail) {
       before_writer_.Add(change.deleted, change.record);
     }

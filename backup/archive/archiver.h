@@ -180,7 +180,7 @@ class Archiver {
   std::int64_t before_unfinished_ = 0;
   SegmentWriter writer_;               // changes that are not stored yet
   RevisionDigest before_writer_;       // of the revision before the first one in writer_
-  RevisionDigest reread_;              // of the watch's first revision, if the tail is unknown
+  RevisionDigest reread_;              // of the position's last revision, as the watch repeats it
   ClusterState opened_;                // when the watch was opened
   snapshot::ArchiveTime received_at_;  // when the last response came
   Stall stall_;

@@ -27,7 +27,8 @@ void RevisionDigest::Add(bool deleted, std::string_view record) {
 }
 
 bool RevisionDigest::Matches(const RevisionDigest& other) const {
-  return IsSubsequence(bytes_, other.bytes_) || IsSubsequence(other.bytes_, bytes_);
+  return bytes_ == other.bytes_ || (!complete() && IsSubsequence(bytes_, other.bytes_)) ||
+         (!other.complete() && IsSubsequence(other.bytes_, bytes_));
 }
 
 }  // namespace quorate::backup::archive

@@ -21,10 +21,14 @@ class RevisionDigest {
   // record: a serialized KeyValue; for a deletion it has only the key.
   void Add(bool deleted, std::string_view record);
 
-  // Whether both can describe the same revision: one has all changes of the other. They need not be
-  // equal, because compaction removes some changes. So an empty digest matches every other.
+  // Records that a compaction may have removed some of the revision's changes.
+  void MarkIncomplete() { complete_ = false; }
+
+  // Whether both can describe the same revision. Only an incomplete digest may lack changes of the
+  // other. An empty digest is incomplete, and matches every other.
   bool Matches(const RevisionDigest& other) const;
 
+  bool complete() const { return complete_ && !empty(); }
   bool empty() const { return bytes_.empty(); }
   const std::string& bytes() const { return bytes_; }
 
@@ -32,6 +36,7 @@ class RevisionDigest {
 
  private:
   std::string bytes_;  // 8 for each change, in the order of the changes
+  bool complete_ = true;
 };
 
 }  // namespace quorate::backup::archive

@@ -39,7 +39,7 @@ class ContinuityCheck {
       rows.push_back({revision_, sub, row.first, row.second});
     const bool same =
         compacted >= revision_ ? std::ranges::includes(archive_, snapshot_) : archive_ == snapshot_;
-    if ((same || archive_.empty()) && later.Follows(rows)) return {};
+    if ((same || archive_.empty()) && later.Follows(rows, compacted >= revision_)) return {};
     return Error{
         Code::kAborted,
         "the backup and the archive belong to different histories: at revision " +

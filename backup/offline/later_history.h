@@ -39,7 +39,8 @@ class LaterHistory {
                         const std::function<Status(const LaterRow&)>& visit) = 0;
   // After Replay: whether the visited changes were made after `rows`, which are the snapshot's rows
   // of the revision passed to Replay. True if the history has no record of that.
-  virtual bool Follows(const std::vector<LaterRow>& rows) const = 0;
+  // compacted: a compaction may have removed some of these rows.
+  virtual bool Follows(const std::vector<LaterRow>& rows, bool compacted) const = 0;
   // After Replay: the ID and granted TTL in seconds of each lease in the rows; 0: unknown.
   virtual const std::map<std::int64_t, std::int64_t>& leases() const = 0;
   // Receives the auth revision of the snapshot, whose users and roles are the ones restored.

@@ -254,10 +254,11 @@ Status ArchivedHistory::ReplayLeg(const Leg& leg, Cursor& cursor, const Visit& v
   return {};
 }
 
-bool ArchivedHistory::Follows(const std::vector<offline::LaterRow>& rows) const {
+bool ArchivedHistory::Follows(const std::vector<offline::LaterRow>& rows, bool compacted) const {
   if (base_digest_.empty()) return true;
   archive::RevisionDigest digest;
   for (const offline::LaterRow& row : rows) digest.Add(row.deleted, row.record);
+  if (compacted) digest.MarkIncomplete();
   return digest.Matches(base_digest_);
 }
 

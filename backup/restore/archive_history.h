@@ -43,7 +43,7 @@ class ArchivedHistory final : public offline::LaterHistory {
   std::int64_t last_of_snapshot() const override { return legs_.front().last; }
   Status Replay(std::int64_t revision,
                 const std::function<Status(const offline::LaterRow&)>& visit) override;
-  bool Follows(const std::vector<offline::LaterRow>& rows) const override;
+  bool Follows(const std::vector<offline::LaterRow>& rows, bool compacted) const override;
   const std::map<std::int64_t, std::int64_t>& leases() const override { return leases_; }
   void NoteAuthRevision(std::int64_t revision) override { auth_revision_ = revision; }
 

@@ -1,6 +1,7 @@
 // Recovery ranges contain only points that the available encryption keys can restore.
 #include <gmock/gmock.h>
 
+#include <map>
 #include <utility>
 
 #include "tests/backup/engine/backup_world.h"
@@ -138,6 +139,74 @@ TEST_F(MissingKeysTest, SegmentsOfTwoHistoriesAreNotCombinedWhenAKeyIsAddedAgain
   const Outcome refused = world_.Restore({.revision = 6});
   EXPECT_THAT(refused.message, testing::HasSubstr("different histories: at revision 3"));
   EXPECT_EQ(world_.Restore({.revision = 2}).message, "");
+}
+
+// Revision 5 is a transaction, and the next archiver cannot read its segment.
+class UnreadableTransactionTest : public MissingKeysTest {
+ protected:
+  using Changes = std::map<std::string, std::string>;
+
+  void ArchiveTransaction(const Changes& changes) {
+    world_.cluster.Write({{"x", "1"}});
+    world_.Play({[] {}, [&] { world_.cluster.Write(changes); }, [] {}});
+    world_.SetKey("b");
+    ASSERT_TRUE(world_.keys_disk.Rename("keys/a", "a").ok());
+  }
+  void ReplaceTransaction(const Changes& changes) {
+    world_.clock.Advance(std::chrono::seconds(4));
+    world_.cluster.Recover(4);
+    world_.cluster.Write(changes);
+  }
+  // Restores revision 6 from a backup of revision 5, and then from the segments alone.
+  std::vector<Outcome> ContinueAndRestore(const std::string& backup) {
+    Archive(1);
+    const Outcome from_backup = world_.Restore({.revision = 6}, backup);
+    EXPECT_TRUE(world_.keys_disk.Rename("a", "keys/a").ok());
+    EXPECT_TRUE(snapshot::Delete(world_.store, backup).ok());
+    return {from_backup, world_.Restore({.revision = 6})};
+  }
+  void ExpectRefused(const std::string& backup) {
+    for (const Outcome& outcome : ContinueAndRestore(backup))
+      EXPECT_THAT(outcome.message, testing::HasSubstr("different histories: at revision 5"));
+  }
+  void ExpectRestored(const std::string& backup) {
+    for (const Outcome& outcome : ContinueAndRestore(backup))
+      EXPECT_EQ(outcome.state, world_.cluster.current().StateAt(6)) << outcome.message;
+  }
+
+  const Changes whole_{{"x", ""}, {"y", "1"}};
+  const Changes part_{{"y", "1"}};  // also what a compaction leaves
+};
+
+TEST_F(UnreadableTransactionTest, AHistoryWithFewerChangesIsRefused) {
+  ArchiveTransaction(whole_);
+  const std::string backup = world_.Backup();
+  ReplaceTransaction(part_);
+  ExpectRefused(backup);
+}
+
+TEST_F(UnreadableTransactionTest, AHistoryWithMoreChangesIsRefused) {
+  ArchiveTransaction(part_);
+  const std::string backup = world_.Backup();
+  ReplaceTransaction(whole_);
+  ExpectRefused(backup);
+}
+
+TEST_F(UnreadableTransactionTest, TheDigestOfACompactedRevisionMayLackChanges) {
+  ArchiveTransaction(whole_);
+  const std::string backup = world_.Backup();
+  world_.cluster.Compact(5);
+  ExpectRestored(backup);
+}
+
+TEST_F(UnreadableTransactionTest, ACompactedBackupMayLackChanges) {
+  ArchiveTransaction(whole_);
+  ASSERT_TRUE(world_.keys_disk.Rename("a", "keys/a").ok());
+  world_.cluster.Compact(5);
+  const std::string backup = world_.Backup();
+  Archive(1);  // with the key, so that the digest is complete
+  ASSERT_TRUE(world_.keys_disk.Rename("keys/a", "a").ok());
+  ExpectRestored(backup);
 }
 
 TEST_F(MissingKeysTest, ARangeEndsIfTheRevisionToCompareWasCompacted) {
