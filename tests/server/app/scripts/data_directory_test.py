@@ -31,6 +31,23 @@ class ImportTest(ChangingClusterTest):
         self.serve(1)
         self.assertEqual(self.value("k"), "good")
 
+    def test_etcd_does_not_start_empty_on_a_restore_in_quorates_format(self) -> None:
+        store = f"--store=dir://{self.work}/store"
+        (self.work / "store").mkdir()
+        self.ctl("backup", "save", store)
+        self.stop(1)
+        shutil.rmtree(self.data(1))
+        self.ctl("backup", "restore", "latest", store, "--database-format=quorate", f"--data-dir={self.data(1)}",
+                 "--name=m1", f"--initial-cluster=m1={peer_url(1)}", f"--initial-advertise-peer-urls={peer_url(1)}")
+        for _ in range(2):  # before and after Quorate has run there
+            self.start_member(1, 1, server=ETCD_3_6)
+            self.assertNotEqual(self.members[1].wait(PATIENCE), 0)
+            self.assert_refused(1, "move member/snap/db away")
+            (self.data(1) / "member/snap/db").unlink()
+            self.serve(1)
+            self.assertEqual(self.value("k"), "first")
+            self.stop(1)
+
     def test_an_import_that_fails_at_its_last_step_is_repeated_with_newer_data(self) -> None:
         self.stop(1)
         obstacle = self.data(1) / "member/snap/db.imported"
