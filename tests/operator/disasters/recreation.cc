@@ -240,6 +240,11 @@ void Drill::Rebuild() {
 void Drill::StartRehearsal(bool writes) {
   LetStoresCatchUp();
   if (is_over_ || model_.has_lost_objects() || !rehearsals_.empty()) return;
+  // An adopted cluster's new archive cannot be restored while the drill holds up its base backup.
+  if (holds_base_backups_ && was_adopted_ && !served_->is_backed_up) {
+    AwaitAllMembers();
+    TakeBackup();
+  }
   Log(writes ? "* a rehearsal starts, and writes" : "* a rehearsal starts");
   other_site_ = MakeSite(site_->ns());
   Site& other = *other_site_;
