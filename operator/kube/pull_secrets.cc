@@ -1,7 +1,6 @@
 #include "operator/kube/pull_secrets.h"
 
 #include <algorithm>
-#include <chrono>
 
 #include "operator/kube/api_error.h"
 #include "operator/kube/find_object.h"
@@ -49,17 +48,6 @@ const Json* FindUnpulledContainer(const Json& pod) {
   return nullptr;
 }
 
-// A Secret that is older than the pod was probably given to it, and removed by an admission
-// webhook. The next pod would lack it too.
-bool CameTooLateFor(const Json& secret, const Json& pod) {
-  constexpr std::chrono::seconds kPodCreationTimeMax{10};  // after AddPullSecrets
-  const auto created = [](const Json& object) {
-    return ParseTime(Text(object, "/metadata/creationTimestamp"));
-  };
-  const auto secret_created = created(secret);
-  return !secret_created || *secret_created + kPodCreationTimeMax >= created(pod);
-}
-
 }  // namespace
 
 Status AddPullSecrets(Reader& reader, const PullSecrets& secrets, Json& pod) {
@@ -97,14 +85,7 @@ std::optional<PullFailure> FindPullFailure(Reader& reader, const PullSecrets& se
   for (const std::string& name : wanted) {
     // Other errors are ignored: an invalid name in one pod must not stop the reconciliation.
     const auto secret = reader.Get(resources::kSecrets, {Namespace(pod), name});
-    if (secret.ok() && std::ranges::count(named, name) == 0) {
-      if (CameTooLateFor(*secret, pod)) {
-        failure.late_secret = name;
-      } else {
-        failure.advice = "; the pod lacks the pull Secret " + name +
-                         ": make sure that no admission webhook removes it, then delete the pod";
-      }
-    }
+    if (secret.ok() && std::ranges::count(named, name) == 0) failure.late_secret = name;
     if (!secret.ok() && IsNotFound(secret.error()) && failure.advice.empty()) {
       failure.advice =
           "; the pull Secret " + name + " does not exist in namespace " + Namespace(pod);

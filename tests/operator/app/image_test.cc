@@ -212,26 +212,16 @@ TEST_F(OperatorImageTest, AMissingPullSecretIsNamedAndALateOneHealsThePods) {
   expect_healing();
 }
 
-TEST_F(OperatorImageTest, PodsAreNotRecreatedForAPullSecretThatAWebhookRemoves) {
+TEST_F(OperatorImageTest, AnOlderPullSecretHealsThePodsOnceTheOperatorHasIt) {
   CreateSecret();
-  RunOperator("quorate:abc");
-  Create();
-  PullOnlyIf([](const Json& /*pod*/) { return false; });
-  scene_.after_each_second = [this, pull = scene_.after_each_second] {
-    for (const std::string& name : scene_.Names(resources::kPods)) {
-      scene_.api.Mutate(resources::kPods, {"default", name},
-                        [](Json& pod) { pod["spec"].erase("imagePullSecrets"); });
-    }
-    pull();
-  };
-  DeletePods();
-  const auto uids = [this] { return std::vector{kube::Uid(Member()), kube::Uid(Archiver())}; };
-  const auto stuck = uids();
-  EXPECT_THAT(stuck, testing::Each(testing::Ne("")));
   scene_.Pass(60);
-  EXPECT_EQ(uids(), stuck);
-  EXPECT_THAT(kube::Text(scene_.Cluster(), "/status/message"),
-              HasSubstr("the pod lacks the pull Secret regcred"));
+  PullOnlyIf([](const Json& pod) { return pod["spec"].contains("imagePullSecrets"); });
+  Create();
+  ASSERT_EQ(scene_.Condition("Ready"), "False");
+  RunOperator("quorate:" QUORATE_VERSION);
+  scene_.Pass(60);
+  EXPECT_EQ(scene_.Condition("Ready"), "True") << scene_.Diagnostics();
+  EXPECT_EQ(kube::Text(Archiver(), "/status/phase"), "Running");
 }
 
 TEST_F(OperatorImageTest, TheStatusIsWrittenWithOlderCrdsAndGetsTheImagesAfterTheirUpgrade) {
