@@ -20,6 +20,7 @@ class LiveWorld final : public controllers::cluster::ClusterWorld {
     auto observed = observer_.Observe(desired, reader);
     if (!observed.ok()) return observed;
     versions_.Fill(desired.uid(), *observed, desired.spec().storage.auto_grow.has_value());
+    versions_.FillKnownVoters(desired, *observed);
     return observed;
   }
   Status Act(const plan::Desired& desired, const plan::Observed& observed,

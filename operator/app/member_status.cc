@@ -12,6 +12,10 @@
 #include "operator/api/names.h"
 #include "operator/api/release.h"
 #include "operator/app/etcd_metrics.h"
+#include "operator/cluster/plan/addresses.h"
+#include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/rules/lost_slot.h"
+#include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/view.h"
 #include "operator/kube/object.h"
@@ -70,6 +74,15 @@ std::vector<pki::Caller> ReadCallers(const nlohmann::json& clients) {
   return callers;
 }
 
+std::map<std::string, std::string> ReadVoters(const nlohmann::json& members) {
+  std::map<std::string, std::string> voters;
+  for (const auto& member : members) {
+    if (kube::Flag(member, "/learner")) continue;
+    voters[kube::Text(member, "/id")] = kube::Text(member, "/peerURLs/0");
+  }
+  return voters;
+}
+
 plan::ServerFacts FactsIn(const nlohmann::json& json) {
   const auto number = [&](const char* pointer) {
     return static_cast<std::uint64_t>(kube::Number(json, pointer));
@@ -113,6 +126,8 @@ MemberReport AnswerIn(const Result<http::HttpResponse>& response) {
   const auto clients = json.find("clients");
   if (clients != json.end() && clients->is_array()) answer.callers = ReadCallers(*clients);
   answer.server.serves_both = answer.callers.has_value();
+  const auto members = json.find("members");
+  if (members != json.end() && members->is_array()) answer.voters = ReadVoters(*members);
   return answer;
 }
 
@@ -141,6 +156,14 @@ void AskForMetrics(http::HttpClient& client, const net::Endpoint& endpoint,
 bool MayChangeClusterVersion(const plan::ServerFacts& reported) {
   constexpr api::Release kOwnClusterVersion{3, 6, 0};
   return reported.learner || api::ReleaseOf(reported.storage_version) > kOwnClusterVersion;
+}
+
+std::string SlotNameOf(const plan::View& view, const std::string& member_id) {
+  for (const plan::MemberView& member : view.members()) {
+    if (member.volume() && member.volume()->member_id == member_id) return member.name;
+    if (member.server() && ToHex(member.server()->id.value) == member_id) return member.name;
+  }
+  return plan::PlaceholderName(view, member_id);
 }
 
 bool LacksSpace(const plan::ServerFacts& server) {
@@ -234,6 +257,26 @@ void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& obs
     clusters_.erase(cluster_uid);
   } else {
     clusters_[cluster_uid] = std::move(now);
+  }
+}
+
+// MemberList cannot tell: a server opens its client port only once it has reached a quorum.
+void MemberStatusCache::FillKnownVoters(const plan::Desired& desired,
+                                        plan::Observed& observed) const {
+  if (!ask_ || observed.members) return;
+  const plan::View view(desired, observed, {});
+  if (!plan::IsResuming(view)) return;
+  const plan::MemberView* const survivor = plan::AssessQuorum(view).survivor;
+  if (survivor == nullptr || !KnowsNoLeader(*survivor->server())) return;
+  auto voters = ask_({survivor->pod()->endpoint}).front().voters;
+  if (RunsEtcd(*survivor->slot)) {
+    for (const plan::Slot& slot : observed.slots) {
+      if (slot.server && !slot.server->learner) voters.emplace(ToHex(slot.server->id.value), "");
+    }
+  }
+  for (const auto& [id, url] : voters) {
+    observed.identity.known_voters.push_back(
+        url.empty() ? plan::PeerUrl(desired, SlotNameOf(view, id)) : url);
   }
 }
 

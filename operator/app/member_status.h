@@ -23,6 +23,7 @@
 
 #include "foundation/base/mutex.h"
 #include "foundation/http/http_client.h"
+#include "operator/cluster/plan/desired.h"
 #include "operator/cluster/plan/observed.h"
 #include "operator/pki/certificate_store.h"
 
@@ -36,6 +37,9 @@ struct MemberReport {
   std::optional<std::int64_t> disk_total_bytes = {};
   // Its recent clients. nullopt: the server is too old to report them, or did not respond.
   std::optional<std::vector<pki::Caller>> callers;
+  // The peer URL of each voter that it knows, by ID in hex. Upstream etcd reports only the voters
+  // that it has failed to reach, and no URLs.
+  std::map<std::string, std::string> voters = {};
 };
 
 // Queries the servers at these client URLs and returns their reports in the same order.
@@ -50,6 +54,8 @@ class MemberStatusCache {
   // Completes the facts about every server that responded in this reconcile. disks: autoGrow is
   // set.
   void Fill(const std::string& cluster_uid, plan::Observed& observed, bool disks = false);
+  // Sets IdentityFacts::known_voters. REQUIRES: Fill was called.
+  void FillKnownVoters(const plan::Desired& desired, plan::Observed& observed) const;
 
  private:
   struct Answer {

@@ -1,8 +1,6 @@
 #include "operator/cluster/observe/identity.h"
 
 #include "operator/api/names.h"
-#include "operator/cluster/plan/earlier_data.h"
-#include "operator/cluster/plan/rules/recovery.h"
 #include "operator/kube/api_error.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
@@ -34,21 +32,6 @@ Status FindIdentityFacts(const plan::Desired& desired, kube::Reader& reader,
   if (!secret.ok() && !kube::IsNotFound(secret.error())) return secret.error();
   facts.lacks_authority = !secret.ok();
   return {};
-}
-
-void ReadKnownVoters(const plan::Desired& desired, etcdclient::Client& client,
-                     etcdclient::CallOptions options, plan::Observed& observed) {
-  const plan::View view(desired, observed, {});
-  if (!plan::IsResuming(view)) return;
-  const plan::MemberView* const survivor = plan::AssessQuorum(view).survivor;
-  if (survivor == nullptr) return;
-  options.endpoint = survivor->pod()->endpoint;
-  const auto list = client.MemberList(/*linearizable=*/false, options);
-  if (!list.ok()) return;
-  for (const etcdserverpb::Member& member : list->members()) {
-    if (!member.islearner() && member.peerurls_size() > 0)
-      observed.identity.known_voters.push_back(member.peerurls(0));
-  }
 }
 
 bool MayStillGetItsSecrets(const plan::Observed& observed) {

@@ -4,7 +4,6 @@
 #pragma once
 
 #include "foundation/base/result.h"
-#include "foundation/etcdclient/client.h"
 #include "operator/cluster/plan/desired.h"
 #include "operator/cluster/plan/observed.h"
 #include "operator/kube/reader.h"
@@ -20,10 +19,6 @@ void NoteOwner(const plan::Desired& desired, plan::ObjectKind kind, const kube::
 // REQUIRES: the EtcdMembers, pods, PVCs and Services in `observed` are read.
 Status FindIdentityFacts(const plan::Desired& desired, kube::Reader& reader,
                          plan::Observed& observed);
-
-// Sets IdentityFacts::known_voters. REQUIRES: the members have been asked, and none has a leader.
-void ReadKnownVoters(const plan::Desired& desired, etcdclient::Client& client,
-                     etcdclient::CallOptions options, plan::Observed& observed);
 
 // Whether the cluster was re-created and its CA may still be restored. A new one is not issued
 // then.

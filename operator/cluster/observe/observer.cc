@@ -388,7 +388,6 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   }
   database_usage_.Observe(desired.cluster.meta.uid, *client, clock_.Now(), observed);
   if (options.endpoint.empty()) {
-    ReadKnownVoters(desired, *client, options, observed);
     observed.members_error = "no member has a leader";
     return;
   }

@@ -11,6 +11,10 @@ etcd_server_id{server_id="8e9e05c52164694d"} 1
 etcd_server_is_learner 0
 # TYPE etcd_server_version gauge
 etcd_server_version{server_version="3.6.14"} 1
+etcd_debugging_mvcc_current_revision 2.000000008e+09
+# TYPE etcd_network_peer_sent_failures_total counter
+etcd_network_peer_sent_failures_total{To="5a2013e9f27e0522"} 2
+etcd_network_peer_sent_failures_total{To="a07e36d880f3e322"} 2
 )";
 
 TEST(EtcdMetricsTest, IdentifyTheRunningMember) {
@@ -18,6 +22,9 @@ TEST(EtcdMetricsTest, IdentifyTheRunningMember) {
   EXPECT_EQ(answer.version, "3.6.14");
   EXPECT_EQ(answer.server.id.value, 0x8e9e05c52164694d);
   EXPECT_FALSE(answer.server.learner);
+  EXPECT_EQ(answer.server.revision, 2'000'000'008);
+  EXPECT_EQ(answer.voters, (std::map<std::string, std::string>{{"5a2013e9f27e0522", ""},
+                                                               {"a07e36d880f3e322", ""}}));
   EXPECT_EQ(ReadEtcdMetrics("404 page not found").version, "");
 }
 

@@ -365,10 +365,15 @@ TEST_F(ReattachTest, AnAdoptedIdentitySurvivesTheLossOfItsAnnotationAndOfAllPvcs
   EXPECT_THAT(Message(), HasSubstr("the volumes of all members are lost"));
 }
 
-class LatePvcsTest : public ReattachTest {
+// The parameter: whether members report only the IDs of the voters, as upstream etcd does.
+class LatePvcsTest : public ReattachTest, public testing::WithParamInterface<bool> {
  protected:
   // One of three PVCs is there when the cluster is created again.
   void SetUp() override {
+    scene_.amend_answer = [](MemberReport& report) {
+      if (!GetParam()) return;
+      for (auto& [id, url] : report.voters) url.clear();
+    };
     Create(3);
     DeleteCluster();
     late_ = SaveObjects(scene_);
@@ -384,12 +389,14 @@ class LatePvcsTest : public ReattachTest {
   SavedObjects late_;
 };
 
-TEST_F(LatePvcsTest, EndTheWait) {
+INSTANTIATE_TEST_SUITE_P(OnlyIds, LatePvcsTest, testing::Bool());
+
+TEST_P(LatePvcsTest, EndTheWait) {
   RestoreObjects(scene_, late_);
   ExpectSameMembers();
 }
 
-TEST_F(LatePvcsTest, AreSetAsideAfterARecovery) {
+TEST_P(LatePvcsTest, AreSetAsideAfterARecovery) {
   Approve("Recover");
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
   RestoreObjects(scene_, late_);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/bytes.h"
+
 namespace quorate::op::app {
 namespace {
 
@@ -35,8 +37,51 @@ MemberReport AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
   server.learner = status->islearner();
   server.version = answer.version;
   server.revision = status->header().revision();
+  if (status->leader() != 0) return answer;
+  const auto list = etcd.Connect({url}, "root")->MemberList(/*linearizable=*/false, {});
+  if (!list.ok()) return answer;
+  for (const etcdserverpb::Member& member : list->members()) {
+    if (!member.islearner()) answer.voters[ToHex(member.id())] = member.peerurls(0);
+  }
   return answer;
 }
+
+// Fails the calls to the pods named in `closed`.
+class ClientPortFilter final : public etcdclient::Client {
+ public:
+  ClientPortFilter(std::unique_ptr<etcdclient::Client> next, const std::set<std::string>& closed)
+      : next_(std::move(next)), closed_(closed) {}
+
+  Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
+               google::protobuf::MessageLite& response,
+               const etcdclient::CallOptions& options) override {
+    TRY(CheckPort(options));
+    return next_->Unary(method, request, response, options);
+  }
+  Result<std::unique_ptr<etcdclient::Stream>> Open(
+      const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
+    TRY(CheckPort(options));
+    return next_->Open(method, options);
+  }
+  std::vector<std::string> endpoints() const override { return next_->endpoints(); }
+  void SetEndpoints(std::vector<std::string> all) override { next_->SetEndpoints(std::move(all)); }
+
+ private:
+  Status CheckPort(const etcdclient::CallOptions& options) const {
+    if (closed_.empty()) return {};
+    const auto is_closed = [&](const std::string& url) {
+      const std::size_t host = url.rfind('/') + 1;
+      return closed_.contains(url.substr(host, url.find('.') - host));
+    };
+    const bool fails = options.endpoint.empty() ? std::ranges::all_of(endpoints(), is_closed)
+                                                : is_closed(options.endpoint);
+    if (fails) return Error{Code::kDeadlineExceeded, "context deadline exceeded"};
+    return {};
+  }
+
+  const std::unique_ptr<etcdclient::Client> next_;
+  const std::set<std::string>& closed_;
+};
 
 }  // namespace
 
@@ -67,9 +112,10 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.options.pod_namespace = "quorate-system";
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;
-  wiring.connect = [faults = process->faults.get()](
+  wiring.connect = [this, faults = process->faults.get()](
                        etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
-    return faults->Connect(std::move(options));
+    return std::unique_ptr<etcdclient::Client>(
+        std::make_unique<ClientPortFilter>(faults->Connect(std::move(options)), closed_ports_));
   };
   wiring.ask_versions = [this](const std::vector<std::string>& urls) {
     std::vector<MemberReport> answers;
@@ -101,8 +147,26 @@ void Scene::StartSecondOperator() {
   operators_.push_back(MakeOperator());
 }
 
+// A real server opens its client port when it first reaches a quorum, and then keeps it open.
+void Scene::UpdateClientPorts() {
+  std::erase_if(open_ports_, [&](const std::string& uid) { return !servers_.Running(uid); });
+  closed_ports_.clear();
+  const auto pods = api.List(resources::kPods, cluster_ref.ns);
+  const auto is_ready = [&](const auto& pod) { return servers_.Ready(kube::Uid(pod->json())); };
+  for (const auto& pod : pods) {
+    const std::string uid = kube::Uid(pod->json());
+    if (open_ports_.contains(uid) || !servers_.Running(uid)) continue;
+    if (std::ranges::any_of(pods, is_ready)) {
+      open_ports_.insert(uid);
+    } else {
+      closed_ports_.insert(kube::Name(pod->json()));
+    }
+  }
+}
+
 void Scene::Second() {
   nodes.Tick();
+  UpdateClientPorts();
   for (auto& process : operators_) {
     if (!process) continue;
     rests = process->wiring->loops().Pump() && rests;

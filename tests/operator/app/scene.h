@@ -11,6 +11,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -81,10 +82,13 @@ class Scene {
     std::unique_ptr<Wiring> wiring;
   };
   std::unique_ptr<Process> MakeOperator();
+  void UpdateClientPorts();
 
   sim::Clock clock_;
   sim::Prng random_;
   int starts_ = 0;
+  std::set<std::string> open_ports_;    // UIDs of the pods whose server accepts clients
+  std::set<std::string> closed_ports_;  // names of those whose server runs, but does not yet
 
  public:
   sim::KubeApi api;

@@ -85,4 +85,10 @@ Verdict RecordMissingMembers(const View& view, const char* rule) {
   return std::nullopt;
 }
 
+std::string PlaceholderName(const View& view, const std::string& member_id) {
+  constexpr std::size_t kSuffixLength = 5;  // as in the name of any other slot
+  const std::size_t begin = member_id.size() - std::min(member_id.size(), kSuffixLength);
+  return view.desired().name() + "-" + member_id.substr(begin);
+}
+
 }  // namespace quorate::op::plan

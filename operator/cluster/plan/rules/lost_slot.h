@@ -6,6 +6,8 @@
 // Thread: pure.
 #pragma once
 
+#include <string>
+
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/cluster/plan/view.h"
 
@@ -19,5 +21,8 @@ Verdict RecordListedMembers(const View& view, const PlanMaker& plans);
 // The same after an adoption, also if the adopted members are no quorum. The missing voters then
 // count as lost, so the usual choices are offered.
 Verdict RecordMissingMembers(const View& view, const char* rule);
+
+// The slot name for a missing voter of which only the ID is known, as with upstream etcd.
+std::string PlaceholderName(const View& view, const std::string& member_id);
 
 }  // namespace quorate::op::plan

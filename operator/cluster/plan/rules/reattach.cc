@@ -13,6 +13,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -92,8 +93,11 @@ Verdict StopAtNewerData(const View& view) {
 Verdict ReattachVolume(const View& view) {
   const VolumeFacts* volume = FindDetachedVolume(view);
   if (volume == nullptr) return std::nullopt;
-  const auto& former = view.desired().history.old_members.volumes;
-  if (std::ranges::count(former, volume->member, &model::FormerVolume::member) > 0) {
+  const auto is_its_member = [&](const model::FormerVolume& former) {
+    return former.member == volume->member ||
+           former.member == PlaceholderName(view, volume->member_id);
+  };
+  if (std::ranges::any_of(view.desired().history.old_members.volumes, is_its_member)) {
     return kReattach.Act(
         RetainVolume{volume->name, volume->uid}, volume->member,
         "PVC " + volume->name + " is back, but the cluster was recovered without it");
