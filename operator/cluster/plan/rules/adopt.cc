@@ -95,7 +95,8 @@ Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
   const std::string why = "the remaining PVCs may lack the newest data" + names;
   // The answers may make an approval unnecessary, so the cluster is not stalled yet.
   if (IsAskingStores(view)) return OfferChoices(view, kAdopt.Wait<WaitingExclusively>("", why, ""));
-  return OfferChoices(view, kAdopt.Stop(why + "; spec.bootstrap.adopt: " + decline, ""));
+  const std::string advice = "; approve a choice to get the data back (spec.bootstrap.adopt: ";
+  return OfferChoices(view, kAdopt.Stop(why + advice + decline + ")", ""));
 }
 
 // The first member keeps trying meanwhile, so fixing the cause works too.
