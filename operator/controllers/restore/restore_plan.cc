@@ -62,7 +62,10 @@ std::string DescribeLoss(const RestoreInput& input, const std::optional<std::int
   if (input.live_revision)
     return loss + "; the cluster is at revision " + std::to_string(*input.live_revision) + ".";
   // The status can be behind the store, in which the test restore has found the restore point.
-  const std::int64_t newest = NewestRevision(input);
+  std::int64_t newest = NewestRevision(input);
+  for (const api::Choice& choice : input.cluster->status.choices) {
+    if (choice.action == api::ChoiceAction::kRecover) newest = std::max(newest, choice.revision);
+  }
   if (newest <= input.restore.status.to_revision) return loss + ", if there are any.";
   return loss + "; the cluster has reached at least revision " + std::to_string(newest) + ".";
 }

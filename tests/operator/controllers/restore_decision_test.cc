@@ -279,6 +279,10 @@ TEST(RestoreDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) 
               HasSubstr("has reached at least revision 1000000090"));
   input.restore.spec.source->revision = 1000000095;
   EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("1000000090")));
+  api::Choice& survivor = input.cluster->status.choices.emplace_back();
+  survivor.action = api::ChoiceAction::kRecover;
+  survivor.revision = 1000000096;
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, HasSubstr("at least revision 1000000096"));
 }
 
 TEST(RestoreDecisionTest, UnusableVolumesExpireAlthoughTheyAllowNoUndo) {
