@@ -170,11 +170,12 @@ class ClusterValuesTest(unittest.TestCase):
         policy = "helm.sh/resource-policy"
         kept = {argo: "Delete=false,Prune=false", flux: "disabled", policy: "keep"}
         protected = EVERY_KIND + "\nspec: {deletionProtection: true}\ncommonAnnotations: "
-        for own in ({policy: "keep"}, {policy: ""}, {flux: "enabled"}, {argo: "Delete=confirm,Prune=confirm"}):
+        keeping = ({policy: "keep"}, {flux: "Disabled"}, {argo: "Delete=confirm,Prune=confirm"})
+        for own in (*keeping, {policy: ""}, {flux: "enabled"}):
             with self.subTest(own):
                 objects = render(protected + json.dumps(own))
                 self.assertEqual(objects["EtcdUser"]["metadata"]["annotations"], kept | own)
-                self.assertEqual(objects["EtcdCluster"]["metadata"]["annotations"][RECORD], "{}")
+                self.assertEqual(objects["EtcdCluster"]["metadata"]["annotations"][RECORD] == "{}", own in keeping)
 
     def test_reused_values_without_a_backup_section_get_the_schedule(self) -> None:
         with tempfile.TemporaryDirectory() as directory:

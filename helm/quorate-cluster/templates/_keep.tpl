@@ -1,8 +1,9 @@
-{{- /* Non-empty if commonAnnotations say what may be pruned. The operator then deletes no removed object. */}}
+{{- /* Non-empty if commonAnnotations ask to keep removed objects. The operator then deletes none. */}}
 {{- define "quorate-cluster.hasOwnPrunePolicy" -}}
 {{- $own := default dict (include "quorate-cluster.commonMetadata" . | fromJson).annotations }}
-{{- if or (pick $own "helm.sh/resource-policy" "kustomize.toolkit.fluxcd.io/prune")
-      (get $own "argocd.argoproj.io/sync-options" | contains "Prune=") }}yes{{ end }}
+{{- if or (get $own "helm.sh/resource-policy" | trim | lower | eq "keep")
+      (get $own "kustomize.toolkit.fluxcd.io/prune" | lower | eq "disabled")
+      (get $own "argocd.argoproj.io/sync-options" | regexMatch "Prune=(false|confirm)") }}yes{{ end }}
 {{- end }}
 
 {{- /*
