@@ -77,11 +77,12 @@ Result<Requeue> KeptVolumes::Reconcile(const api::EtcdRestore& restore) {
   const auto deleted = DeleteVolumes(restore);
   if (!deleted.ok() && kube::IsConflict(deleted.error())) return Requeue{std::chrono::seconds(1)};
   if (!deleted.ok()) return deleted.error();
-  TRY(WriteCondition(restore, false, "Deleted",
-                     std::to_string(*deleted) +
-                         " previous volumes were deleted after spec.keepVolumesFor; the state "
-                         "before the restore is in EtcdBackup " +
-                         SafetyBackupName(restore)));
+  std::string message =
+      std::to_string(*deleted) + " previous volumes were deleted after spec.keepVolumesFor";
+  if (const std::string& backup = restore.status.safety_backup; !backup.empty()) {
+    message += "; the state before the restore is in EtcdBackup " + backup;
+  }
+  TRY(WriteCondition(restore, false, "Deleted", message));
   return Requeue{};
 }
 

@@ -296,6 +296,8 @@ TEST_F(KeptVolumesTest, ExpiredVolumesAreDeletedOnceANewerBackupIsVerified) {
   Run(restores_, "back");
   EXPECT_EQ(Volumes(), std::vector<std::string>{"a-4"});
   EXPECT_THAT(NotesOf("VolumesDeleted"), HasSubstr("3 previous volumes were deleted"));
+  // This restore took no safety backup.
+  EXPECT_THAT(NotesOf("VolumesDeleted"), testing::Not(HasSubstr("EtcdBackup")));
 
   Json undo = Make(resources::kEtcdRestores, "undo");
   undo["spec"] = {{"clusterRef", {{"name", "a"}}}, {"undo", true}};
