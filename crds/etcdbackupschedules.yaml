@@ -160,8 +160,8 @@ spec:
                   title: ConcurrencyPolicy
                   type: string
                   description: >-
-                    What happens if the previous run is still active. Forbid skips the new run, and Replace cancels the
-                    previous one.
+                    What happens if the previous run is still active. Forbid delays the new run until its starting
+                    deadline and then skips it. Replace cancels the previous run.
                   enum:
                     - Forbid
                     - Replace

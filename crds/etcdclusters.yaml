@@ -296,7 +296,9 @@ spec:
                       maxLength: 512
                     tag:
                       type: string
-                      description: Image tag. Defaults to spec.version.
+                      description: >-
+                        Image tag. Defaults to spec.version, or for the operator's own release to the operator's tag or
+                        digest.
                       maxLength: 128
                       pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                       x-kubernetes-validations:
