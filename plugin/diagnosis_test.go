@@ -82,7 +82,9 @@ spec:
 	api.set("etcdrestores/r", `{metadata: {annotations: {quorate.dev/outcome: '{"keys":{"names":["PRIVATE"]}}'}},
   spec: {keys: [{key: PRIVATE}]}, status: {keys: {names: [PRIVATE]}}}`)
 	api.set("etcdclusters/c", `{spec: {quotas: {prefixes: [{prefix: PRIVATE}]}},
-  status: {message: "kept message; the largest prefixes are /a;PRIVATE/", quotas: {fullest: [{prefix: PRIVATE}]}}}`)
+  status: {message: "kept message; the largest prefixes are /a;PRIVATE/", quotas: {fullest: [{prefix: PRIVATE}]},
+    update: {servedSpec: '{"version":"kept-version","pod":{"annotations":{"agent":"PRIVATE"}}}'},
+    choices: [{description: 'It changes image.tag to "kept-tag", pod.annotations.agent from "PRIVATE" to "PRIVATE".'}]}}`)
 	api.set("pods/c-a", `spec: {containers: [{name: server, args: [--kept-flag]},
   {name: agent, args: [PRIVATE], livenessProbe: {httpGet: {httpHeaders: [{name: a, value: PRIVATE}]}}}]}`)
 	api.set("events", `{columnDefinitions: [{name: Message}], rows: [{cells: ["kept event; the largest prefixes are PRIVATE"]}]}`)
@@ -101,7 +103,7 @@ warn	request stats	{"request content": "key:\"PRIVATE\""}
 		}
 	}
 	for _, kept := range []string{"kept-folder", "kept.example", "KEPT_NAME", "18446744073709551615", "kept message",
-		"kept event", "kept log", "--kept-flag", "kept-duration"} {
+		"kept event", "kept log", "--kept-flag", "kept-duration", "kept-version", "kept-tag"} {
 		if !strings.Contains(content, kept) {
 			t.Errorf("the bundle lacks %s", kept)
 		}

@@ -26,6 +26,9 @@ var (
 	// Other tools keep credentials, or whole copies of the object, in annotations.
 	harmlessAnnotation = regexp.MustCompile(`^((helm\.)?quorate\.dev|meta\.helm\.sh|(pv|volume|storageclass)\.kubernetes\.io)/`)
 
+	// The description of an update quotes the old and new values of spec.pod, which can contain any delimiter.
+	changedPodField = regexp.MustCompile(`(It changes (?:.*?, )??pod\b\S* ).*`)
+
 	// A request in the JSON or console log of Quorate or etcd. A truncated line has no closing quote.
 	logField = regexp.MustCompile(`("(?:request|request content|key|range[-_]end|token|variable-value)": ?")(?:[^"\\\n]|\\.)*`)
 	// A key can contain any delimiter, so the rest of the line goes too.
@@ -37,7 +40,7 @@ var (
 
 // redactText redacts a log, an event or a status message.
 func redactText(text string) string {
-	for _, pattern := range []*regexp.Regexp{logField, keyInSentence, urlQuery} {
+	for _, pattern := range []*regexp.Regexp{logField, keyInSentence, changedPodField, urlQuery} {
 		text = pattern.ReplaceAllString(text, "${1}"+redacted)
 	}
 	return urlUser.ReplaceAllString(text, "${1}"+redacted+"@")
@@ -58,6 +61,9 @@ func withoutOtherNamespaces(log []byte, namespace string) []byte {
 func redactValue(field string, value any) any {
 	switch value := value.(type) {
 	case string:
+		if field == "servedSpec" {
+			return redactRecord(value)
+		}
 		return redactText(value)
 	case []any:
 		for i, item := range value {
@@ -88,6 +94,11 @@ func redactAnnotation(name string, value any) string {
 	if !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") {
 		return redactText(text)
 	}
+	return redactRecord(text)
+}
+
+// redactRecord redacts a string that contains JSON.
+func redactRecord(text string) string {
 	var record any
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber() // member IDs have 64 bits
