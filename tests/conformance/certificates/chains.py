@@ -112,7 +112,7 @@ def random_spec(random, choices, odds, is_root=False):
     return Spec({name: value for name, value in extensions.items() if value != choices[name][0]},
                 key=random.choice(["p256", "p256", "p384", "rsa1024", "rsa2048", "ed25519", *odd_keys]),
                 digest=pick("sha256", "sha1", "sha224", "sha384", "sha512", PSS + "digest", PSS + "20"),
-                days=pick(2, 2, 2, -1), version_1=pick(False, False, False, True),
+                days=pick(2, 2, 2, 0), version_1=pick(False, False, False, True),
                 has_issuer_subject=pick(False, True), negative_serial=not is_root and pick(False, False, False, True))
 
 
@@ -196,7 +196,7 @@ class Authority:
         leaf = self.issue(chain.leaf, LEAF_EXTENSIONS, "leaf", f"leaf {number}", path[-1])
         trusted = {"root": lambda: path[:1], "renewed": lambda: [make_root()], "twin": lambda: [make_root("twin")],
                    "twin-then-root": lambda: [make_root("twin"), path[0]], "intermediate": lambda: path[-1:],
-                   "expired-then-root": lambda: [make_root(days=-1), path[0]], "leaf": lambda: [leaf]}[chain.trust]()
+                   "expired-then-root": lambda: [make_root(days=0), path[0]], "leaf": lambda: [leaf]}[chain.trust]()
         sent = {"chain": path[:0:-1], "leaf": [], "reversed": path[1:], "with-root": path[::-1]}[chain.sent]
         files = self.directory / f"chain-{number}.pem", self.directory / f"trusted-{number}.pem"
         for file, certificates in zip(files, ([leaf, *sent], trusted), strict=True):

@@ -197,6 +197,7 @@ def compare(args, work):
     generator, authority = random.Random(args.seed), chains.Authority(work)
     specs = chains.reported_chains() + [chains.random_chain(generator, f"random {i}") for i in range(args.chains)]
     cases = [Case(chain, *authority.write(chain, number)) for number, chain in enumerate(specs)]
+    time.sleep(1)  # a certificate for 0 days expires with the second in which it was issued
     parts = pathlib.Path(os.environ.get("QUORATE_CACHE", pathlib.Path.home() / ".cache/quorate")) / "parts"
     etcd = Side("etcd", parts / "etcd", parts / "etcdctl", work, cases)
     quorate = Side("Quorate", args.bin / "quorate-server", args.bin / "etcdctl", work, cases)
