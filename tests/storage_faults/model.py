@@ -102,6 +102,7 @@ class Model:
 def fill(member, seed):
     """Leaves the member killed, with several files in each level in use and writes that only its WAL has."""
     model = Model(seed)
+    levels = (0, 4, 5, 6)
     for level in (6, 5, 4, 0, 0):
         member.start()
         model.grant_leases(member, 20 if level else 2)
@@ -109,11 +110,11 @@ def fill(member, seed):
         if level == 4:
             model.compact(member, 45)
         member.stop()
-        shape = subprocess.check_output([BIN / "quorate-move-to-level", member.directory / "member/store", str(level)],
-                                        text=True)
-    files = {name: [int(count) for count in counts] for name, *counts in map(str.split, shape.splitlines())}
-    # A newer RocksDB empties the middle levels of so small a database at each start.
-    levels = (0, 4, 5, 6) if files["version"] < [8, 2] else (0, 6)
+        shape = subprocess.check_output([BIN / "quorate-move-to-level", member.directory / "member/store",
+                                         str(level if level in levels else 6)], text=True)
+        files = {name: [int(count) for count in counts] for name, *counts in map(str.split, shape.splitlines())}
+        if files["version"] >= [8, 2]:
+            levels = (0, 6)  # at each start, it would merge the middle levels of so small a database into one file
     assert all(files[family][level] >= 2 for family in ("rev", "lease") for level in levels), shape
     member.start()
     model.write(member, 5)
