@@ -1,5 +1,6 @@
 #include "server/storage/history_loader.h"
 
+#include <rocksdb/sst_file_reader.h>
 #include <rocksdb/sst_file_writer.h>
 #include <rocksdb/table.h>
 
@@ -37,11 +38,41 @@ bool IsFailedLink(const rocksdb::Status& status) {
          std::string_view(status.getState()).starts_with("while link file to ");
 }
 
+// RocksDB 7.8 ignores read errors while it looks up the first and last key of a file to ingest. It
+// then aborts, or records a wrong key range and hides rows. This reads the two blocks into the
+// database's cache first, and reports errors.
+Status CacheOuterBlocks(RocksEngine& engine, const std::string& file) {
+  rocksdb::SstFileReader reader(engine.db().GetOptions(engine.handle(Family::kRev)));
+  TRY(ToLoadStatus(reader.Open(file)));
+  const std::unique_ptr<rocksdb::Iterator> rows(reader.NewIterator({}));
+  rows->SeekToFirst();
+  TRY(ToLoadStatus(rows->status()));
+  rows->SeekToLast();
+  return ToLoadStatus(rows->status());
+}
+
+using KeyRanges = std::vector<std::pair<std::string, std::string>>;  // first and last key per file
+
+// For a block that has left the cache before the ingestion.
+Status CheckKeyRanges(RocksEngine& engine, const KeyRanges& written) {
+  rocksdb::ColumnFamilyMetaData family;
+  engine.db().GetColumnFamilyMetaData(engine.handle(Family::kRev), &family);
+  KeyRanges recorded;
+  for (const auto& level : family.levels) {
+    for (const auto& file : level.files) recorded.emplace_back(file.smallestkey, file.largestkey);
+  }
+  if (recorded == written) return {};
+  return ToLoadStatus(rocksdb::Status::IOError("a new table file could not be read back"));
+}
+
 }  // namespace
 
 struct HistoryLoader::State {
   Status FinishFile() {
-    if (writer) TRY(ToLoadStatus(writer->Finish()));  // syncs
+    if (!writer) return {};
+    rocksdb::ExternalSstFileInfo file;
+    TRY(ToLoadStatus(writer->Finish(&file)));  // syncs
+    key_ranges.emplace_back(file.smallest_key, file.largest_key);
     writer.reset();
     return {};
   }
@@ -49,6 +80,7 @@ struct HistoryLoader::State {
   const rocksdb::Options options = MakeLastLevelOptions();
   std::string directory;
   std::vector<std::string> files;
+  KeyRanges key_ranges;
   std::optional<rocksdb::SstFileWriter> writer;  // of the last file, until it is full
 };
 
@@ -59,7 +91,7 @@ HistoryLoader::HistoryLoader(std::string directory) : state_(std::make_unique<St
 HistoryLoader::~HistoryLoader() = default;
 
 Status HistoryLoader::Put(std::string_view key, std::string_view value) {
-  auto& [options, directory, files, writer] = *state_;
+  auto& [options, directory, files, key_ranges, writer] = *state_;
   if (!writer) {
     writer.emplace(rocksdb::EnvOptions(options), options,
                    static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
@@ -76,6 +108,7 @@ Status HistoryLoader::MoveInto(const std::string& path) {
   if (state_->files.empty()) return {};
   const auto progress = std::make_shared<FlushProgress>();
   const auto engine = TRY(RocksEngine::Open(path, kLoaderOptions, progress));
+  for (const std::string& file : state_->files) TRY(CacheOuterBlocks(*engine, file));
   const auto ingest = [&](bool by_link) {
     rocksdb::IngestExternalFileOptions options;
     options.move_files = by_link;
@@ -86,6 +119,7 @@ Status HistoryLoader::MoveInto(const std::string& path) {
   const rocksdb::Status linked = ingest(true);
   // Some file systems without hard links answer EPERM, for which RocksDB does not copy by itself.
   TRY(ToLoadStatus(IsFailedLink(linked) ? ingest(false) : linked));
+  TRY(CheckKeyRanges(*engine, state_->key_ranges));
   return progress->health();
 }
 
