@@ -62,7 +62,8 @@ Status CheckKeyRanges(RocksEngine& engine, const KeyRanges& written) {
     for (const auto& file : level.files) recorded.emplace_back(file.smallestkey, file.largestkey);
   }
   if (recorded == written) return {};
-  return ToLoadStatus(rocksdb::Status::IOError("a new table file could not be read back"));
+  return ToLoadStatus(rocksdb::Status::IOError(
+      "a new table file could not be read back; check the disk and repeat the restore"));
 }
 
 }  // namespace
