@@ -10,22 +10,23 @@
 namespace quorate::op::app {
 namespace {
 
+// Empty if no line starts with `prefix`.
+std::string_view TextAfterLinePrefix(std::string_view text, const std::string& prefix) {
+  const std::string begin = "\n" + prefix;
+  const std::size_t found = text.find(begin);
+  return text.substr(found == std::string_view::npos ? text.size() : found + begin.size());
+}
+
 // The label in 'etcd_server_id{server_id="8e9e05c52164694d"} 1'; "": there is no such line.
 std::string LabelOf(std::string_view text, std::string_view series) {
-  const std::string begin = "\n" + std::string(series) + "=\"";
-  const std::size_t found = text.find(begin);
-  if (found == std::string_view::npos) return "";
-  text.remove_prefix(found + begin.size());
+  text = TextAfterLinePrefix(text, std::string(series) + "=\"");
   return std::string(text.substr(0, text.find('"')));
 }
 
 // Large values have an exponent, as in 2.000000008e+09.
 std::int64_t RevisionInMetrics(std::string_view text) {
-  constexpr std::string_view kSeries = "\netcd_debugging_mvcc_current_revision ";
   constexpr double kRevisionMax = 9e18;
-  const std::size_t found = text.find(kSeries);
-  if (found == std::string_view::npos) return 0;
-  text.remove_prefix(found + kSeries.size());
+  text = TextAfterLinePrefix(text, "etcd_debugging_mvcc_current_revision ");
   double revision = 0;
   std::from_chars(text.data(), text.data() + text.size(), revision);
   return revision > 0 && revision < kRevisionMax ? static_cast<std::int64_t>(revision) : 0;
