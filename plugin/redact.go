@@ -26,7 +26,7 @@ var (
 	// Other tools keep credentials, or whole copies of the object, in annotations.
 	harmlessAnnotation = regexp.MustCompile(`^((helm\.)?quorate\.dev|meta\.helm\.sh|(pv|volume|storageclass)\.kubernetes\.io)/`)
 
-	// The description of an update quotes the old and new values of spec.pod, which can contain any delimiter.
+	// Operator 0.4 quotes the values of spec.pod in the description of an update. They can contain any delimiter.
 	changedPodField = regexp.MustCompile(`(It changes (?:.*?, )??pod\b\S* ).*`)
 
 	// A request in the JSON or console log of Quorate or etcd. A truncated line has no closing quote.

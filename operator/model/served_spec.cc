@@ -73,14 +73,16 @@ std::string DescribeChanges(const std::string& before, const std::string& after)
   const Json old_parts = ParseJson(before);
   const Json new_parts = ParseJson(after);
   if (!old_parts.is_object() || !new_parts.is_object()) return "";
-  const auto show = [](const char* lead, const Json& value) {
-    const std::string text = DumpJson(value);
-    return text.size() <= kValueBytesMax ? lead + text : "";
-  };
   std::string text;
   for (const Json& change : Json::diff(old_parts, new_parts)) {
     if (text.size() > kChangesBytesMax) return text + ", and more";
     std::string path = change["path"];
+    // The variables and annotations in spec.pod can contain credentials.
+    const bool is_private = path == "/pod" || path.starts_with("/pod/");
+    const auto show = [is_private](const char* lead, const Json& value) {
+      const std::string quoted = DumpJson(value);
+      return !is_private && quoted.size() <= kValueBytesMax ? lead + quoted : "";
+    };
     const std::string from =
         change["op"] == "add" ? "" : show(" from ", old_parts[Json::json_pointer(path)]);
     std::ranges::replace(path, '/', '.');

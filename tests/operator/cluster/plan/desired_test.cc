@@ -212,5 +212,15 @@ TEST(DesiredTest, UserIdsComeFromTheOperatorUnlessTheSpecSetsThem) {
             api::UserIds::kFixed);
 }
 
+TEST(DescribeChangesTest, NamesTheFieldsOfSpecPodWithoutTheirValues) {
+  const std::string none = R"({"version":"1"})";
+  const std::string first = R"({"pod":{"annotations":{"token":"a"}},"version":"1"})";
+  const std::string second = R"({"pod":{"annotations":{"token":"b"}},"version":"2"})";
+  EXPECT_EQ(model::DescribeChanges(none, first), "pod");
+  EXPECT_EQ(model::DescribeChanges(first, none), "pod to unset");
+  EXPECT_EQ(model::DescribeChanges(first, second),
+            R"(pod.annotations.token, version from "1" to "2")");
+}
+
 }  // namespace
 }  // namespace quorate::op::plan
