@@ -109,7 +109,14 @@ report_ephemeral_storage() {
   local free
   free=$(df -Pk "$STATE" | awk 'NR == 2 {print "{\"ephemeral-storage\": \"" $4 "Ki\"}"}')
   api --fail -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' "$API_URL/api/v1/nodes/node$1/status" \
-    -d "{\"status\": {\"capacity\": $free, \"allocatable\": $free}}"
+    -d "{\"status\": {\"capacity\": $free, \"allocatable\": $free}}" ||
+    die "could not set the ephemeral storage of node$1; see $LOGS/kube-apiserver.log"
+}
+
+finish_node_start() {
+  wait_until "node$1" 90 "$LOGS/kubelet-node$1.log" node_ready "$1"
+  report_ephemeral_storage "$1"
+  say "node$1: ready"
 }
 
 start_containerd() {

@@ -58,11 +58,7 @@ start_cluster() {
   apply_cluster_objects
   start_volumes
   wait_until "the default service account" 60 "$LOGS/kube-controller-manager.log" default_account_exists
-  for ((k = 1; k <= NODES; k++)); do
-    wait_until "node$k" 90 "$LOGS/kubelet-node$k.log" node_ready "$k"
-    report_ephemeral_storage "$k"
-    say "node$k: ready"
-  done
+  for ((k = 1; k <= NODES; k++)); do finish_node_start "$k"; done
 }
 
 remove_cluster() {
@@ -120,7 +116,5 @@ start_node() {
   start_containerd "$1"
   import_pause "$1"
   start_kubelet "$1"
-  wait_until "node$1" 90 "$LOGS/kubelet-node$1.log" node_ready "$1"
-  report_ephemeral_storage "$1"
-  say "node$1: ready"
+  finish_node_start "$1"
 }
