@@ -45,6 +45,26 @@ tests:
           - {labels: '{alertname="QuorateBackupTooOld", name="old"}', value: 1}
           - {labels: '{alertname="QuorateBackupNotProven", name="old"}', value: 1}
           - {labels: '{alertname="QuorateArchiveBehind", name="old"}', value: 1}
+  - name: schedules without a first backup
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x1570}
+      - {series: 'quorate_operator_backup_scheduled{name="never", pod="before-restart"}', values: 1+0x600 stale}
+      - {series: 'quorate_operator_backup_scheduled{name="never", pod="after-restart"}', values: _x610 1+0x960}
+      - {series: 'quorate_operator_backup_scheduled{name="new"}', values: _x600 1+0x970}
+      - {series: 'quorate_operator_backup_scheduled{name="hibernated"}', values: 1+0x600 stale}
+      - {series: 'quorate_operator_backup_scheduled{name="fine"}', values: 1+0x1570}
+      - {series: 'quorate_operator_backup_last_success_timestamp_seconds{name="fine"}', values: _x1440 86400+0x130}
+      - {series: 'quorate_operator_backup_scheduled{name="re-created"}', values: 1+0x1570}
+      - {series: 'quorate_operator_backup_last_success_timestamp_seconds{name="re-created"}', values: 0+0x1400 stale}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 26h
+        exp_samples: []
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 26h10m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupTooOld", name="never"}', value: 1}
   - name: the operator disappears
     interval: 1m
     input_series:

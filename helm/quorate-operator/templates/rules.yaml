@@ -1,6 +1,7 @@
 {{- with .Values.metrics.rules }}
 {{- if .enabled }}
 {{- $docs := default "docs" .docsURL | trimSuffix "/" }}
+{{- $backupAge := mul (default 26 .backupAgeHours) 3600 }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -36,18 +37,24 @@ spec:
         summary: 'backups of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} are failing or cannot be restored'
         description: The cluster's BackupHealthy condition shows the cause.
     - alert: QuorateBackupTooOld
-      # Does not fire for a hibernated cluster, or for one without scheduled backups.
+      # Does not fire for a hibernated cluster, or for one without scheduled backups. The part after "or" finds a
+      # cluster that has had no backup for that long: BackupHealthy stays Unknown if the schedule creates no runs.
       expr: >-
         time() - max by (namespace, name) (quorate_operator_backup_last_success_timestamp_seconds)
-        > {{ mul (default 26 .backupAgeHours) 3600 }}
+        > {{ $backupAge }}
         and on (namespace, name) quorate_operator_backup_scheduled == 1
+        or ({{ $backupAge }} * max by (namespace, name) (quorate_operator_backup_scheduled == 1)
+        and on (namespace, name) quorate_operator_backup_scheduled offset {{ $backupAge }}s
+        unless on (namespace, name)
+        count_over_time(quorate_operator_backup_last_success_timestamp_seconds[{{ $backupAge }}s]))
       for: 5m
       labels: {severity: warning}
       annotations:
         runbook_url: {{ printf "%s/troubleshoot/backup-alerts.md#the-newest-backup-is-too-old" $docs | quote }}
-        summary: 'the newest backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is too old'
+        summary: 'the newest backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is too old or missing'
         description: >-
-          It is {{`{{ $value | humanizeDuration }}`}} old. Check the EtcdBackupSchedule and its latest EtcdBackup.
+          No backup has succeeded for at least {{`{{ $value | humanizeDuration }}`}}.
+          Check the EtcdBackupSchedule and its latest EtcdBackup.
     - alert: QuorateBackupNotProven
       expr: >-
         time() - max by (namespace, name) (quorate_operator_backup_last_verified_timestamp_seconds)
