@@ -125,7 +125,9 @@ TEST_F(RealApiServerTest, InAPodTheOperatorWaitsUntilTheApiServerAnswers) {
     mkdir -p /var/run/secrets/kubernetes.io
     ln -s "$1" /var/run/secrets/kubernetes.io/serviceaccount
     cp "$2" "$1/ca.crt"
-    exec env -i KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT="${3##*:}" "$4" \
+    exec env -i TSAN_OPTIONS="$TSAN_OPTIONS" ASAN_OPTIONS="$ASAN_OPTIONS" \
+      UBSAN_OPTIONS="$UBSAN_OPTIONS" \
+      KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT="${3##*:}" "$4" \
       --metrics-bind-address=0 --health-probe-bind-address="127.0.0.1:$5")";
   const ChildProcess program({"/usr/bin/unshare", "--mount", "sh", "-ec", kAsPod, "sh",
                               scratch_.path(), server_->ca_file(), server_->url(),

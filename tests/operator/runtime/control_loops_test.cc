@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "foundation/io/real_clock.h"
+#include "foundation/io/real_random.h"
 #include "operator/runtime/health.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/kube_api.h"
@@ -270,7 +271,7 @@ TEST(ControlLoopsTest, OnlyTheLeaderActsAndAStandbyIsReady) {
 
 TEST(ControlLoopsTest, RunWorksInThreadsUntilItIsStopped) {
   io::RealClock clock;
-  sim::Prng random(1);
+  io::RealRandom random;
   sim::KubeApi api(clock, 1);
   kube::Client client(api, clock, {});
   Metrics metrics;
@@ -295,7 +296,7 @@ TEST(ControlLoopsTest, RunWorksInThreadsUntilItIsStopped) {
 
 TEST(ControlLoopsTest, ALostLeaseEndsTheRun) {
   io::RealClock clock;
-  sim::Prng random(1);
+  io::RealRandom random;
   sim::KubeApi api(clock, 1);
   kube::Client client(api, clock, {});
   Metrics metrics;
@@ -321,7 +322,7 @@ TEST(ControlLoopsTest, ALostLeaseEndsTheRun) {
 // keep running without ever acting again.
 TEST(ControlLoopsTest, ALeaseLostBeforeAnythingBeganEndsTheRunToo) {
   io::RealClock clock;
-  sim::Prng random(1);
+  io::RealRandom random;
   sim::KubeApi api(clock, 1);
   kube::Client client(api, clock, {});
   Metrics metrics;
