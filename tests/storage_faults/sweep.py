@@ -79,11 +79,13 @@ def main():
                         help="chooses the data and the sample")
     parser.add_argument("--sample", type=int, help="so many cases of each scenario instead of all")
     parser.add_argument("--fault", default="*", help="only these cases, such as read:7:EIO or 'read:*'")
-    parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--jobs", type=int, help="default: 2 for a sample, otherwise 2 for each CPU")
     options = parser.parse_args()
+    # A case also waits for fsync, and for members to start and stop.
+    jobs = options.jobs or (2 if options.sample else 2 * len(os.sched_getaffinity(0)))
     isolate()
     total = collections.Counter()
-    with tempfile.TemporaryDirectory() as name, multiprocessing.Pool(options.jobs, enter_own_network) as pool:
+    with tempfile.TemporaryDirectory() as name, multiprocessing.Pool(jobs, enter_own_network) as pool:
         fixture = pathlib.Path(name)
         run = functools.partial(run_case, fixture, make_fixture(fixture, options.seed))
         for scenario in options.scenario:
