@@ -45,6 +45,8 @@ Result<Requeue> RoleController::Reconcile(const kube::ObjectRef& ref) {
         *role, {false, "ClusterNotFound", "EtcdCluster " + name + " does not exist; create it"}));
     return Requeue{};
   }
+  // `kubectl replace` and `helm upgrade --force` remove finalizers, but keep the generation.
+  if (!HasAccessFinalizer(role->meta)) settled_.Forget(key);
   const std::string fingerprint = role->meta.uid + "/" + std::to_string(role->meta.generation) +
                                   "/" + MemberAccess::DataIdentityOf(*cluster) + "/" +
                                   members_.AuthVersionOf(*cluster, Now());

@@ -39,6 +39,13 @@ std::vector<ObjectRef> SecretsOf(const api::EtcdUser& user) {
   return secrets;
 }
 
+// `kubectl replace` and `helm upgrade --force` remove finalizers, but keep the status.
+bool HasLostFinalizer(const api::EtcdUser& user) {
+  const bool was_synced = !user.status.secret_name.empty();
+  return was_synced && user.spec.deletion_policy == api::UserDeletion::kRevoke &&
+         !HasAccessFinalizer(user.meta);
+}
+
 }  // namespace
 
 UserController::UserController(kube::Client& live, kube::Reader& cached,
@@ -66,6 +73,10 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
     return Requeue{};
   }
   if (user->meta.deleted) return Remove(*user);
+  if (HasLostFinalizer(*user)) {
+    TRY(SetAccessFinalizer(live_, resources::kEtcdUsers, user->meta, true));
+    return Requeue{};
+  }
   if (TRY(SyncKeptObject(live_, cached_, events_, resources::kEtcdUsers, user->meta,
                          user->spec.cluster_ref.name))) {
     return Requeue{};

@@ -3,7 +3,7 @@ quorate_test(operator_controllers SOURCES archive_pod_test.cc backup_pod_test.cc
   USES operator_controllers operator_backup_plan operator_status operator_plan operator_api
     operator_runtime operator_kube sim_kube sim io base operator_controllers_cluster
   LINKS vendor::json LABELS unit)
-quorate_test(operator_users SOURCES access_test.cc restored_accounts_test.cc
+quorate_test(operator_users SOURCES access_test.cc replaced_accounts_test.cc restored_accounts_test.cc
   USES operator_controllers operator_access operator_pki operator_api operator_runtime operator_kube net etcdclient
     sim_cluster sim_kube sim io base operator_controllers_auth
   LINKS vendor::json LABELS unit)
