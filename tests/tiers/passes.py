@@ -15,6 +15,11 @@ DOCS = ("docs/*", "*.md")
 END_TO_END = ("tests/e2e/*", "plugin/*")
 OPERATOR = ("operator/*", "tests/operator/*", "crds/*", "helm/*", "deploy/manifests/*")
 SCOPES = {"all": (), "code": DOCS, "operator": DOCS + END_TO_END, "server": DOCS + END_TO_END + OPERATOR}
+# Within the gate, only one group of parts reads these files. The script of an end-to-end test likewise belongs to its
+# own part, unless other parts run it too.
+OWNERS = {"tests/sanitizers/*": "sanitizers", "tests/fuzz/*": "fuzz", "tests/conformance/suite/*": "judges",
+          "tests/tidy/*": "tidy", "deploy/release*": "e2e.release", "deploy/arm64.sh": "e2e.release"}
+OWN_CASE = re.compile(r"tests/e2e/cases/(?!(?:mission|membership|users|cluster_chart)\.)(\w+)\.sh")
 
 # Other files in the root are the user's, such as the log of this run or a signing key.
 ROOT_FILES = re.compile(r"CMake.*|Dockerfile|LICENSE|.*\.md|\.(clang-.*|dockerignore|gitattributes|shellcheckrc)")
@@ -44,18 +49,26 @@ def take_snapshot(root: pathlib.Path) -> Snapshot:
     return snapshot
 
 
-def is_in_scope(path: str, scope: str) -> bool:
-    return not any(fnmatch.fnmatchcase(path, pattern) for pattern in SCOPES[scope])
+def find_owner(path: str) -> str | None:
+    if case := OWN_CASE.fullmatch(path):
+        return f"e2e.{case[1]}"
+    return next((owner for pattern, owner in OWNERS.items() if fnmatch.fnmatchcase(path, pattern)), None)
 
 
-def hash_sources(snapshot: Snapshot, scope: str) -> str:
-    files = sorted((path, content) for path, (content, _) in snapshot.items() if is_in_scope(path, scope))
+def depends_on(part: Part, path: str) -> bool:
+    if part.in_gate and (owner := find_owner(path)) and not part.matches(owner):
+        return False
+    return not any(fnmatch.fnmatchcase(path, pattern) for pattern in SCOPES[part.scope])
+
+
+def hash_sources(snapshot: Snapshot, part: Part) -> str:
+    files = sorted((path, content) for path, (content, _) in snapshot.items() if depends_on(part, path))
     return hashlib.sha256(json.dumps(files).encode()).hexdigest()
 
 
-def find_changes(before: Snapshot, after: Snapshot, scope: str) -> list[str]:
+def find_changes(before: Snapshot, after: Snapshot, part: Part) -> list[str]:
     """Also finds an edit that was undone, because a compiler or a test may have read it."""
-    return sorted(path for path in before | after if before.get(path) != after.get(path) and is_in_scope(path, scope))
+    return sorted(path for path in before | after if before.get(path) != after.get(path) and depends_on(part, path))
 
 
 class Passes:
@@ -63,19 +76,20 @@ class Passes:
 
     def __init__(self, directory: pathlib.Path, snapshot: Snapshot) -> None:
         self.directory = directory
-        self.hashes = {scope: hash_sources(snapshot, scope) for scope in SCOPES}
+        self.snapshot = snapshot
 
     def state(self, part: Part) -> str:
         """Returns "passed", "outdated" if the part has passed with other sources, or "-"."""
         path = self.directory / part.name
         if not path.exists():
             return "-"
-        return "passed" if path.read_text().startswith(f"{self.hashes[part.scope]} ") else "outdated"
+        return "passed" if path.read_text().startswith(f"{hash_sources(self.snapshot, part)} ") else "outdated"
 
     def record(self, part: Part) -> None:
         self.directory.mkdir(parents=True, exist_ok=True)
         seed = os.environ.get("QUORATE_SEED_BASE", "1")
-        (self.directory / part.name).write_text(f"{self.hashes[part.scope]} {time.strftime('%FT%T%z')} seed {seed}\n")
+        sources = hash_sources(self.snapshot, part)
+        (self.directory / part.name).write_text(f"{sources} {time.strftime('%FT%T%z')} seed {seed}\n")
 
     def revoke(self, part: Part) -> None:
         (self.directory / part.name).unlink(missing_ok=True)

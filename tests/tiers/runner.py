@@ -126,7 +126,7 @@ class SlowRun:
             say(f"not recorded: {part.name} ran without containers")
         elif overrides := sorted(filter(TEST_OVERRIDE.match, os.environ)):
             say(f"not recorded: {part.name} ran with {', '.join(overrides)} set")
-        elif changes := find_changes(self.snapshot, take_snapshot(ROOT), part.scope):
+        elif changes := find_changes(self.snapshot, take_snapshot(ROOT), part):
             say(f"not recorded: {part.name} passed, but {', '.join(changes[:3])} changed during the run")
         else:
             self.passes.record(part)

@@ -137,6 +137,14 @@ class RunnerTest(unittest.TestCase):
         self.write("server/a.cc", "new\n")
         self.expect("slow release", 0, GATE)
 
+    def test_a_change_to_one_test_invalidates_only_the_parts_that_run_it(self) -> None:
+        self.expect("slow release", 0, GATE)
+        self.write("tests/sanitizers/tsan.supp", "new")
+        self.write("tests/e2e/cases/code.sh", "new")
+        self.expect("slow release", 0, ["e2e.code", "setup"])
+        self.write("tests/e2e/cases/mission.sh", "new")
+        self.expect("slow release", 0, ["e2e.code", "e2e.docs", "setup"])
+
     def test_a_named_part_runs_again_and_a_failure_revokes_its_pass(self) -> None:
         self.expect("slow release", 0, GATE)
         self.write("build/server.a.one", "exit 1")
