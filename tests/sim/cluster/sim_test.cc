@@ -21,8 +21,6 @@ namespace {
 // Budget: 60 seconds for each half of the fresh seeds with a core of its own, which run side by
 // side.
 constexpr int kFreshSeeds = 260;
-// Beyond this the machine is too busy for more; what ran is told.
-constexpr auto kPatience = std::chrono::seconds(100);
 
 void Expect(std::uint64_t seed, const Outcome& outcome, const RunOptions& options) {
   if (!outcome.violation) return;
@@ -36,7 +34,7 @@ void RunFresh(std::uint64_t first) {
   double simulated = 0;
   Counts counts;
   std::uint64_t last = first;
-  for (int i = 0; i < kFreshSeeds && Steady::now() - began < kPatience; ++i, ++last) {
+  for (int i = 0; i < kFreshSeeds; ++i, ++last) {
     const Outcome outcome = RunSeed(last, options);
     simulated += outcome.seconds;
     counts.Add(outcome.counts);
