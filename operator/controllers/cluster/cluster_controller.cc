@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <utility>
+#include <variant>
 
 #include "foundation/base/log.h"
 #include "foundation/io/clock.h"
@@ -128,6 +129,13 @@ double ConditionValue(api::ConditionStatus status) {
   return -1;
 }
 
+// Whether the plan restores an identity that `kubectl replace` has removed.
+bool RestoresIdentity(const plan::Plan& plan, const plan::Desired& desired) {
+  if (!plan.step() || desired.cluster.status.cluster_id.empty()) return false;
+  const auto* step = std::get_if<plan::RecordIdentity>(plan.step());
+  return step != nullptr && step->identity != desired.identity();
+}
+
 }  // namespace
 
 ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, ClusterWorld& world,
@@ -172,6 +180,8 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
     const Status taken = TakeStep(*pass);
     if (!taken.ok() && kube::IsNotFound(taken.error())) return Requeue{};  // deleted by now
     TRY(taken);
+    // This pass has looked for the members under the wrong identity, so its status would be wrong.
+    if (!pass->outcome.error && RestoresIdentity(pass->plan, pass->desired)) return NextLook(*pass);
   }
   pass->outcome.upkeep = std::move(upkeep);
   TRY(Tell(*pass));

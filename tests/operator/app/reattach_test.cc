@@ -166,11 +166,15 @@ TEST_F(ReattachTest, ABackupWithoutTheIdentityAnnotationIsRecognisedByTheCluster
   ExpectSameMembers();
   EXPECT_EQ(SecretData(), secrets_);
 
-  // kubectl replace removes all annotations.
+  // kubectl replace removes all annotations. The cluster is Available in every pass.
+  scene_.Pass(20);
+  const Json available = scene_.Cluster()["status"]["conditions"][1];
+  ASSERT_EQ(available["type"], "Available");
   const auto pods = scene_.api.All(resources::kPods, "default");
   scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
                     [](Json& cluster) { cluster["metadata"].erase("annotations"); });
   scene_.Pass(20);
+  EXPECT_EQ(scene_.Cluster()["status"]["conditions"][1], available);
   ExpectSameMembers();
   EXPECT_EQ(kube::Uid(scene_.api.All(resources::kPods, "default").at(0)), kube::Uid(pods.at(0)));
 }
