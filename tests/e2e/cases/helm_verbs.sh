@@ -69,7 +69,10 @@ reinstall() {
 
 has_written() { (($(wc -l <"$LOGS/acknowledged") > $1)); }
 guest_reads() { GUEST_PASSWORD=$(secret_value c-guest-connection password) && as "guest:$GUEST_PASSWORD" get /app/0; }
-guest_is_revoked() { not_found object etcdusers/c-guest && [[ $(as "guest:$GUEST_PASSWORD" get /app/0 2>&1) == *"authentication failed"* ]]; }
+guest_is_revoked() {
+  not_found object etcdusers/c-guest && not_found object etcdroles/c-guest &&
+    [[ $(as "guest:$GUEST_PASSWORD" get /app/0 2>&1) == *"authentication failed"* ]]
+}
 is_settled() {
   is_ready c 1 && [ "$(condition c Progressing)" != True ] &&
     [ "$(look "persistentvolumeclaims/$(member_pods c)-data" '"\(.status.capacity.storage) \(.metadata.labels.team)"')" = "${LARGEST}Gi ${VALUES[team]}" ]
@@ -98,6 +101,7 @@ tell "--- one step of each kind"
 VALUES[size]=2; flip protected; deploy; check
 for HELM in helm3 helm; do reinstall; done
 roll_back 1; check
+HELM=helm3 deploy --force; check  # removes the finalizers that the next step needs
 reinstall; check
 
 tell "--- random steps"
