@@ -43,6 +43,8 @@ const StoredRelease kSecondRelease{"b7c855ef", "upgrade-0-2-13554", "https", "20
                                    true};
 const StoredRelease kThirdRelease{"92c3de53", "upgrade-0-3-19950", "https", "2026-12-30T09:12:00Z",
                                   true};
+const StoredRelease kFourthRelease{"2a9d5df1", "upgrade-0-4-27144", "https", "2027-01-01T19:44:00Z",
+                                   true};
 
 std::vector<Json> StoredObjects(const StoredRelease& release) {
   std::ifstream file(test::SourceRoot() + "/tests/samples/objects-" + release.commit + ".jsonl");
@@ -199,6 +201,14 @@ TEST(UpgradeTest, ARestoredMemberOfTheThirdReleaseKeepsServingAndNothingRunsAgai
 
 TEST(UpgradeTest, ThreeMembersOfTheThirdReleaseKeepTheirPodsCaAndPasswords) {
   UpgradeUnder(kThirdRelease, "three", 3);
+}
+
+TEST(UpgradeTest, ARestoredMemberOfTheFourthReleaseKeepsServingAndNothingRunsAgain) {
+  UpgradeUnder(kFourthRelease, "one", 1);
+}
+
+TEST(UpgradeTest, ThreeMembersOfTheFourthReleaseKeepTheirPodsCaAndPasswords) {
+  UpgradeUnder(kFourthRelease, "three", 3);
 }
 
 // Etcd 3.7 -> Quorate -> Etcd 3.6 added learners that could never start.
