@@ -64,6 +64,7 @@ cli::Exit TimeToLive(cli::Session& session, const LeaseFlags& flags) {
   if (flags.words.size() != 1) {
     return cli::Exit::BadArguments("lease timetolive command needs lease ID as argument");
   }
+  if (const Status set = session.Settle(); !set.ok()) return cli::Exit::SetupFailed(set.error());
   const auto id = ParseLease(flags.words[0]);
   if (!id.ok()) return cli::Exit::BadArguments(id.error().message);
   const auto client = session.Client();

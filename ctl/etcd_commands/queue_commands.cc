@@ -129,6 +129,7 @@ cli::Exit Elect(cli::Session& session, const QueueFlags& flags) {
     return cli::Exit::BadArguments(
         "elect takes one election name argument and an optional proposal argument");
   }
+  if (const Status set = session.Settle(); !set.ok()) return cli::Exit::SetupFailed(set.error());
   if (words == 1 && !flags.listen) {
     return cli::Exit::BadArguments("no proposal argument but -l not set");
   }

@@ -106,6 +106,7 @@ cli::Exit ShowAnswer(cli::Session& session, const std::vector<std::string>& comm
 }
 
 cli::Exit WatchOne(cli::Session& session, const WatchFlags& flags) {
+  if (const Status set = session.Settle(); !set.ok()) return cli::Exit::SetupFailed(set.error());
   const auto request = BuildWatch(session, flags);
   if (!request.ok()) return cli::Exit::BadArguments(request.error().message);
   const auto client = session.Client();

@@ -443,6 +443,16 @@ TEST(EtcdctlTest, AFlagAndItsVariableTogetherAreRefused) {
               testing::HasSubstr("conflicting environment variable \"ETCDCTL_ENDPOINTS\""));
 }
 
+TEST(EtcdctlTest, SomeCommandsReportAConflictingVariableBeforeTheirArguments) {
+  for (auto words : std::vector<std::vector<std::string>>{
+           {"elect", "x"}, {"watch"}, {"lease", "timetolive", "x"}}) {
+    words.insert(words.begin(), {test::Program("etcdctl"), "--hex"});
+    const auto result = RunCommand(words, "", {{"ETCDCTL_HEX", "true"}});
+    EXPECT_EQ(result.exit, 1) << words[2];
+    EXPECT_THAT(result.err, testing::HasSubstr("conflicting environment variable"));
+  }
+}
+
 TEST(EtcdctlTest, WatchRunsACommandForEachEvent) {
   if (Part("etcd").empty()) FAIL() << test::kNoEtcd;
   EtcdServer etcd(Part("etcd"));
