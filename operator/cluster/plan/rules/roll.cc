@@ -120,7 +120,9 @@ Verdict Obstacle(const View& view, const MemberView& member, const std::string& 
   if (!view.AllQuiet()) {
     return kRoll.Wait(member.name, why, "all members to be healthy and other changes to finish");
   }
-  if (view.healthy_voters() < view.spec().replicas) {
+  // ScaleUp adds no member while a pod could form another cluster, so such a pod cannot wait for
+  // it.
+  if (view.healthy_voters() < view.spec().replicas && !member.pod()->starts_new) {
     return kRoll.Wait(member.name, why,
                       Count(view.spec().replicas, "voter") +
                           " to be running, as spec.replicas requests (currently " +
@@ -199,7 +201,8 @@ Verdict CancelUnneededBackup(const View& view) {
 
 // The order of restarts: the member with the highest number goes first.
 int EaseOfRestart(const View& view, const MemberView& member) {
-  if (IsStuck(view, *member.pod())) return 2;
+  if (IsStuck(view, *member.pod())) return 3;
+  if (member.pod()->starts_new) return 2;
   return member.leader ? 0 : 1;
 }
 

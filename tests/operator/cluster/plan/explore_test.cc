@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "operator/cluster/plan/rules/recovery.h"
 #include "tests/operator/cluster/plan/passes.h"
 #include "tests/operator/cluster/plan/situations.h"
 #include "tests/operator/cluster/plan/world.h"
@@ -344,6 +345,19 @@ void MaybeReturn(World& world, std::mt19937_64& random) {
   }
 }
 
+// Quorum is lost, and the survivor's claim is deleted too. A recovery would restart its pod and so
+// delete the data, and only the user can go on.
+bool AsksToSaveTheLastCopy(World& world) {
+  const Plan plan = PlanFor(world);
+  const Observed seen = world.Observe();
+  const auto& desired = world.WhatIsDesired();
+  const View view(desired, seen, world.now);
+  const QuorumAssessment quorum = AssessQuorum(view);
+  return quorum.voters - quorum.lost < View::Quorum(quorum.voters) && quorum.survivor != nullptr &&
+         world.IsDoomed(quorum.survivor->name) && !plan.step() &&
+         plan.waiting_for.find("save") != std::string::npos;
+}
+
 constexpr std::size_t kStaleSteps = 8;  // how far behind a second operator may be
 
 void Walk(std::uint64_t seed, bool returns = false) {
@@ -375,8 +389,9 @@ void Walk(std::uint64_t seed, bool returns = false) {
   if (world.cluster.status.update.reason == "its server is not responding") {
     world.cluster.spec.update.rollback = api::Automation::kManual;
   }
-  ASSERT_TRUE(Converge(world)) << "seed " << seed << "\n"
-                               << world.Describe() << Describe(PlanFor(world));
+  ASSERT_TRUE(Converge(world) || AsksToSaveTheLastCopy(world))
+      << "seed " << seed << "\n"
+      << world.Describe() << Describe(PlanFor(world));
   ASSERT_EQ(Violations(world), "") << "seed " << seed << "\n" << world.Describe();
 }
 
@@ -397,6 +412,18 @@ TEST(ExploreTest, RandomFaultsNeverBreakAnInvariantAndTheClusterConverges) {
 
 TEST(ExploreTest, RandomFaultsDuringReturnsNeverRunTwoClustersNorLoseData) {
   WalkAll(50, /*returns=*/true);
+}
+
+TEST(ExploreTest, ASeedIsSealedEvenIfASecondMemberJoinedTooEarly) {
+  World world(3);
+  for (int i = 0; i < 30 && world.Observe().annotated_cluster_id.empty(); ++i) Operate(world, 1);
+  world.Do(CreateSlot{world.Observe().fresh_name, api::JoinMode::kLearner,
+                      api::SlotReason::kScaleUp, ""},
+           false);
+  ASSERT_EQ(world.Observe().slots.size(), 2U);
+  ASSERT_TRUE(world.Observe().slots[0].pod->starts_new);
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+  EXPECT_EQ(Violations(world), "");
 }
 
 }  // namespace
