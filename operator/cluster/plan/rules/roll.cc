@@ -11,7 +11,8 @@
 // No member is restarted unless as many voters run as spec.replicas asks for. While a failed member
 // of three is being replaced, both others are needed. No member is restarted either while the
 // volume claim of one is being deleted: a restart of that pod would delete its data, so the member
-// is replaced first (ReplaceFailed).
+// is replaced first (ReplaceFailed). A pod that could still form a cluster goes first, and needs
+// only the existing voters to run.
 //
 // A pod is ended only if Kubernetes would accept the next one. If it refuses that (a wrong label, a
 // quota, a security policy), every member keeps running, and the status says why.

@@ -354,7 +354,7 @@ bool AsksToSaveTheLastCopy(World& world) {
   const View view(desired, seen, world.now);
   const QuorumAssessment quorum = AssessQuorum(view);
   return quorum.voters - quorum.lost < View::Quorum(quorum.voters) && quorum.survivor != nullptr &&
-         world.IsDoomed(quorum.survivor->name) && !plan.step() &&
+         world.IsDoomed(quorum.survivor->name) && plan.NeedsUser() &&
          plan.waiting_for.find("save") != std::string::npos;
 }
 
