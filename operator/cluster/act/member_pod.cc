@@ -199,16 +199,19 @@ void AddPlacement(const plan::Desired& desired, const std::string& predecessor, 
                 {{"matchLabels",
                   {{std::string(api::kLabelClusterUid), desired.identity()},
                    {std::string(api::kLabelComponent), "member"}}}}}};
+  // A required term does count it. The old pod's own term keeps this one away anyway, and the
+  // scheduler notices its deletion only if this term matches it (Kubernetes issue 134393).
+  if (scheduling.anti_affinity == api::AntiAffinity::kRequired) {
+    pod_spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =
+        Json::array({term});
+  }
   if (!predecessor.empty()) {
     term["labelSelector"]["matchExpressions"] =
         Json::array({{{"key", std::string(api::kLabelMember)},
                       {"operator", "NotIn"},
                       {"values", Json::array({predecessor})}}});
   }
-  if (scheduling.anti_affinity == api::AntiAffinity::kRequired) {
-    pod_spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =
-        Json::array({term});
-  } else if (scheduling.anti_affinity == api::AntiAffinity::kPreferred) {
+  if (scheduling.anti_affinity == api::AntiAffinity::kPreferred) {
     pod_spec["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"] =
         Json::array({{{"weight", 100}, {"podAffinityTerm", term}}});
   }

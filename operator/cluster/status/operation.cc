@@ -342,7 +342,8 @@ class OperationFinder {
       case OperationType::kScaleDown:
         return CountDown(type, SurplusMembers());
       case OperationType::kReplace:
-        return CountDown(type, MembersToReplace());
+        // Without a spare node, the old member leaves before the new one has joined.
+        return CountDown(type, std::max(MembersToReplace(), view_.Joining() ? 1 : 0));
       case OperationType::kHibernate:
         return CountDown(type, RunningPods());
       case OperationType::kUpdate:

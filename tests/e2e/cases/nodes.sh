@@ -11,6 +11,26 @@ tidy_up() {
 guest='"tolerations": [{"key": "quorate.dev/guest", "operator": "Exists"}]'
 node_of() { look "pods/$1" .spec.nodeName; }
 
+tell "--- a member is replaced without a spare node: the new one takes its node at once"
+apply_cluster full 3 "{\"scheduling\": {$guest, \"antiAffinity\": \"Required\"}, \"repair\": {\"gracePeriod\": \"10s\"}}"
+wait_ready full 3
+old=$(member_pods full | sed -n 1p)
+kn apply -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdTask
+metadata: {name: replace}
+spec: {clusterRef: {name: full}, replace: {member: $old}}
+YAML
+is_replaced() {
+  local progress
+  progress=$(look etcdclusters/full '"\(.status.voters) \(.status.operation.done)"')
+  echo "$progress" >>"$LOGS/progress.txt"
+  ! member_pods full | grep -qx "$old" && [ "$progress" = "3 null" ]
+}
+wait_for "the new member votes before the scheduler's periodic retry" 200 is_replaced
+! grep -qx '2 1' "$LOGS/progress.txt" || fail "the member counted as replaced before the new one voted"
+kn delete etcdcluster full --timeout=120s >/dev/null
+
 tell "--- a node is drained: the only member of a cluster moves to another node first"
 apply_cluster one 1 "{\"scheduling\": {$guest}, \"pod\": {\"spec\": {\"affinity\": {\"nodeAffinity\":
   {\"preferredDuringSchedulingIgnoredDuringExecution\": [{\"weight\": 100, \"preference\":
