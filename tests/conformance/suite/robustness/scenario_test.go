@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -57,6 +58,7 @@ func startScenario(t *testing.T, members int, workload traffic.Traffic, fault fa
 	))
 	require.NoError(t, err)
 	t.Cleanup(func() {
+		logMembersIfFailed(t, cluster)
 		_ = cluster.Kill() // fails for a member that has exited, which validate reports
 		assert.NoError(t, cluster.ConcurrentStop())
 	})
@@ -66,6 +68,14 @@ func startScenario(t *testing.T, members int, workload traffic.Traffic, fault fa
 	}
 	require.NoError(t, failpoint.Validate(cluster, fault, profile))
 	return &scenario{t: t, log: zaptest.NewLogger(t), cluster: cluster, workload: workload, fault: fault}
+}
+
+func logMembersIfFailed(t *testing.T, cluster *e2e.EtcdProcessCluster) {
+	for _, member := range cluster.Procs {
+		if t.Failed() && member.IsRunning() {
+			t.Logf("the log of %s:\n%s", member.Config().Name, strings.Join(member.Logs().Lines(), ""))
+		}
+	}
 }
 
 // drain discards a proxy's errors: it accepts no more connections once 16 of them are unread.
