@@ -52,6 +52,8 @@ void StartPoolOnce() {
     } catch (const std::exception&) {
       log::Debug("the http thread pool was started before us");
     }
+    // Its first use creates the scheduler under a spin lock that ThreadSanitizer cannot see.
+    static_cast<void>(pplx::get_ambient_scheduler());
   });
 }
 
