@@ -38,6 +38,10 @@ using web::http::http_response;
 using web::http::client::http_client;
 using web::http::client::http_client_config;
 
+// cpprestsdk casts the buffer of a std::string to that of another character type, which is
+// undefined behaviour.
+using BodyBytes = std::vector<unsigned char>;
+
 constexpr std::size_t kPoolThreads = 4;
 constexpr std::size_t kErrorBodyMax = std::size_t{1} << 20U;
 constexpr std::chrono::seconds kTokenLife{60};
@@ -47,6 +51,8 @@ constexpr std::chrono::minutes kIdentityCheck{5};
 void StartPoolOnce() {
   static std::once_flag once;
   std::call_once(once, [] {
+    // Exit handlers run in reverse order, and the pool's threads must end before OpenSSL does.
+    OPENSSL_init_ssl(0, nullptr);
     try {
       crossplat::threadpool::initialize_with_threads(kPoolThreads);
     } catch (const std::exception&) {
@@ -222,14 +228,14 @@ void DeliverHead(const std::shared_ptr<StreamState>& state, http_response answer
 }
 
 void ReadLine(const std::shared_ptr<StreamState>& state, http_response answer) {
-  auto buffer = std::make_shared<concurrency::streams::container_buffer<std::string>>();
+  auto buffer = std::make_shared<concurrency::streams::container_buffer<BodyBytes>>();
   auto body = answer.body();
   body.read_line(*buffer).then([state, buffer, body](pplx::task<std::size_t> read) {
     try {
       const std::size_t count = read.get();
       HttpStream::Event event;
       event.kind = HttpStream::Event::Kind::kLine;
-      event.line = std::move(buffer->collection());
+      event.line.assign(buffer->collection().begin(), buffer->collection().end());
       if (count == 0 && body.is_eof()) event.kind = HttpStream::Event::Kind::kEnd;
       state->Deliver(std::move(event));
     } catch (const std::exception& e) {
@@ -498,7 +504,10 @@ Result<http_request> RestClient::Impl::MakeRequest(const HttpRequest& request) {
       headers.add("Authorization",
                   "Basic " + EncodeBase64(config.username + ":" + config.password));
     }
-    if (!request.content_type.empty()) out.set_body(request.body, request.content_type);
+    if (!request.content_type.empty()) {
+      out.set_body(BodyBytes(request.body.begin(), request.body.end()));
+      headers.set_content_type(request.content_type);
+    }
     return out;
   } catch (const std::exception& e) {
     return Error{Code::kInvalidArgument, "request " + request.target + ": " + e.what()};
