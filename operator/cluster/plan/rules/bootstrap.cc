@@ -51,10 +51,18 @@ bool IsUnsealed(const View& view, const MemberView& member) {
   return !pod->recovers || view.HasQuorum();
 }
 
+// An EtcdMember that was created before the seal, and has not joined, does not count.
+bool HasOneMember(const View& view) {
+  const auto has_joined = [](const MemberView& member) {
+    return member.slot && !member.leaving && member.joined;
+  };
+  return view.active() == 1 || std::ranges::count_if(view.members(), has_joined) == 1;
+}
+
 // Makes the pod again if the cluster has only one member and its pod could still form a cluster.
 // Not if the member's data would end with the pod: then ReplaceFailed adds a fresh member first.
 Verdict Seal(const View& view) {
-  if (view.active() != 1) return std::nullopt;  // Roll does it
+  if (!HasOneMember(view)) return std::nullopt;  // Roll does it
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (!IsUnsealed(view, member) || pod->terminating || member.doomed) continue;
@@ -221,16 +229,16 @@ std::string SeedName(const View& view) {
 }
 
 bool IsToBeSealed(const View& view) {
-  return view.formed() && view.active() == 1 &&
+  return view.formed() && HasOneMember(view) &&
          std::ranges::any_of(view.members(),
                              [&](const MemberView& member) { return IsUnsealed(view, member); });
 }
 
 const MemberView* Sealing(const View& view) {
-  if (!view.formed() || view.active() != 1) return nullptr;
+  if (!view.formed() || !HasOneMember(view)) return nullptr;
   if (view.desired().cluster.status.plan.operation != api::Operation::kBootstrap) return nullptr;
   for (const MemberView& member : view.members()) {
-    if (member.slot == nullptr || member.leaving) continue;
+    if (member.slot == nullptr || member.leaving || !member.joined) continue;
     const bool on_its_way = !member.healthy && FailureEvidence(view, member).empty();
     return on_its_way ? &member : nullptr;
   }

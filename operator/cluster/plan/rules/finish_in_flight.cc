@@ -17,6 +17,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/succession.h"
@@ -214,6 +215,7 @@ Verdict FinishJoining(const View& view) {
   const MemberView* member = view.Joining();
   if (member == nullptr || !view.formed() || !view.list_known()) return std::nullopt;
   if (view.active() > view.spec().replicas) return std::nullopt;  // ScaleDown removes it again
+  if (IsToBeSealed(view) && !view.Doomed()) return std::nullopt;  // Bootstrap goes first
   const PlanMaker plans = JoiningPlans(*member);
   if (Verdict dropped = DropForOldServer(view, *member, plans)) return dropped;
   if (member->joined) return std::nullopt;  // RecreatePod and Learner go on

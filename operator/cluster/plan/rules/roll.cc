@@ -11,8 +11,7 @@
 // No member is restarted unless as many voters run as spec.replicas asks for. While a failed member
 // of three is being replaced, both others are needed. No member is restarted either while the
 // volume claim of one is being deleted: a restart of that pod would delete its data, so the member
-// is replaced first (ReplaceFailed). A pod that could still form a cluster goes first, and needs
-// only the existing voters to run.
+// is replaced first (ReplaceFailed).
 //
 // A pod is ended only if Kubernetes would accept the next one. If it refuses that (a wrong label, a
 // quota, a security policy), every member keeps running, and the status says why.
@@ -116,14 +115,28 @@ std::string HowToTakeBack(const View& view, const MemberView& late) {
   return way.empty() ? "" : ". To roll back the version: " + way;
 }
 
+// Up to 0.4, a second member could join before the first was sealed. ScaleUp then waits for the
+// seal, but a restart interrupts a cluster of two, so the user chooses the time.
+Verdict AskToSeal(const View& view) {
+  if (view.Doomed()) return std::nullopt;
+  for (const MemberView& member : view.members()) {
+    if (!PendingRestart(view, member) || !member.pod()->starts_new) continue;
+    return kRoll.Wait<WaitingForUser>(
+        member.name,
+        "the pod of " + member.name + " still has its bootstrap flags, so no member is added",
+        "its restart, which interrupts a cluster of two members: kubectl -n " +
+            view.desired().ns() + " delete pod " + member.name);
+  }
+  return std::nullopt;
+}
+
 // What has to happen before any member is restarted; nullopt: nothing.
 Verdict Obstacle(const View& view, const MemberView& member, const std::string& why) {
   if (!view.AllQuiet()) {
     return kRoll.Wait(member.name, why, "all members to be healthy and other changes to finish");
   }
-  // ScaleUp adds no member while a pod could form another cluster, so such a pod cannot wait for
-  // it.
-  if (view.healthy_voters() < view.spec().replicas && !member.pod()->starts_new) {
+  if (view.healthy_voters() < view.spec().replicas) {
+    if (Verdict ask = AskToSeal(view)) return ask;
     return kRoll.Wait(member.name, why,
                       Count(view.spec().replicas, "voter") +
                           " to be running, as spec.replicas requests (currently " +
@@ -202,8 +215,7 @@ Verdict CancelUnneededBackup(const View& view) {
 
 // The order of restarts: the member with the highest number goes first.
 int EaseOfRestart(const View& view, const MemberView& member) {
-  if (IsStuck(view, *member.pod())) return 3;
-  if (member.pod()->starts_new) return 2;
+  if (IsStuck(view, *member.pod())) return 2;
   return member.leader ? 0 : 1;
 }
 

@@ -14,6 +14,7 @@
 
 #include "operator/cluster/plan/rules/recovery.h"
 #include "tests/operator/cluster/plan/passes.h"
+#include "tests/operator/cluster/plan/scene.h"
 #include "tests/operator/cluster/plan/situations.h"
 #include "tests/operator/cluster/plan/world.h"
 #include "tests/support/seed.h"
@@ -414,7 +415,7 @@ TEST(ExploreTest, RandomFaultsDuringReturnsNeverRunTwoClustersNorLoseData) {
   WalkAll(50, /*returns=*/true);
 }
 
-TEST(ExploreTest, ASeedIsSealedEvenIfASecondMemberJoinedTooEarly) {
+TEST(ExploreTest, ASeedIsSealedBeforeAnEarlySecondMemberJoins) {
   World world(3);
   for (int i = 0; i < 30 && world.Observe().annotated_cluster_id.empty(); ++i) Operate(world, 1);
   world.Do(CreateSlot{world.Observe().fresh_name, api::JoinMode::kLearner,
@@ -424,6 +425,13 @@ TEST(ExploreTest, ASeedIsSealedEvenIfASecondMemberJoinedTooEarly) {
   ASSERT_TRUE(world.Observe().slots[0].pod->starts_new);
   EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
   EXPECT_EQ(Violations(world), "");
+}
+
+TEST(ExploreTest, TheUserDecidesWhenAnUnsealedMemberOfTwoRestarts) {
+  const std::string plan =
+      PlayScene("cluster replicas=3\nmember a voter leader new\nmember b voter\n");
+  EXPECT_NE(plan.find(" delete pod "), std::string::npos) << plan;
+  EXPECT_EQ(plan.find("DeletePod"), std::string::npos) << plan;
 }
 
 }  // namespace

@@ -248,9 +248,10 @@ void Model::CheckStop(const MemberState& member) {
   if (state.refuses) {
     Violate("a member was stopped although its next pod is refused", member.name);
   }
-  const bool forms = member.pod.start != static_cast<std::uint8_t>(plan::Start::kExisting);
-  if ((forms && Members() == 1) || stops_all) return;
-  if (HealthyVoters() < (forms ? Voters() : replicas)) {
+  const bool forms =
+      member.pod.start != static_cast<std::uint8_t>(plan::Start::kExisting) && Members() == 1;
+  if (forms || stops_all) return;
+  if (HealthyVoters() < replicas) {
     Violate("a member was restarted while another one was missing", member.name);
   }
   for (const MemberState& other : state) {
