@@ -249,6 +249,19 @@ TEST_F(PodTest, MembersAvoidEachOthersNodesAndZonesAsTheSpecSays) {
   EXPECT_FALSE(pod["spec"].contains("topologySpreadConstraints"));
 }
 
+TEST_F(PodTest, OnlyPreferredAntiAffinityIgnoresTheReplacedMember) {
+  api::EtcdMember& member = observed_.slots.emplace_back().object;
+  member.meta.name = "a-x1y2z";
+  member.spec.reason = api::SlotReason::kReplace;
+  member.spec.replaces = "a-old";
+  const auto anti_affinity = [this] {
+    return Make(Existing())["spec"]["affinity"].at("podAntiAffinity").dump();
+  };
+  EXPECT_THAT(anti_affinity(), ::testing::HasSubstr("a-old"));
+  desired_.cluster.spec.scheduling.anti_affinity = api::AntiAffinity::kRequired;
+  EXPECT_THAT(anti_affinity(), Not(::testing::HasSubstr("a-old")));
+}
+
 TEST_F(PodTest, TheUsersLabelsNeverHideOurs) {
   desired_.cluster.spec.pod.labels = {{"team", "blue"}, {"quorate.dev/role", "boss"}};
   const Json pod = Make(Existing());
