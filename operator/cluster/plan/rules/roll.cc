@@ -118,7 +118,7 @@ std::string HowToTakeBack(const View& view, const MemberView& late) {
 // Up to 0.4, a second member could join before the first was sealed. ScaleUp then waits for the
 // seal, but a restart interrupts a cluster of two, so the user chooses the time.
 Verdict AskToSeal(const View& view) {
-  if (view.Doomed()) return std::nullopt;
+  if (view.Doomed() || HasAlarm(view, "CORRUPT") || NotReadyYet(view)) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (!PendingRestart(view, member) || !member.pod()->starts_new) continue;
     return kRoll.Wait<WaitingForUser>(
