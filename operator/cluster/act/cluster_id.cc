@@ -38,6 +38,7 @@ Result<std::string> FindDifference(const Context& context, const std::string& co
   const auto etcd = TRY(context.Etcd());
   etcdclient::CallOptions options = context.Call();
   options.timeout = kHashPatience;
+  options.one_round = true;  // if the pod is gone, only the next reconcile can recreate it
   const std::string endpoint = etcd->endpoints().front();
   auto hash = TRY(etcd->HashKv(endpoint, Revision{0}, options));
   if (hash.hash_revision() > hash.compact_revision() && hash.compact_revision() > 0) {

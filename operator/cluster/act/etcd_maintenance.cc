@@ -27,6 +27,7 @@ Status Do(const Context& context, const plan::Defragment& step) {
   const auto etcd = TRY(context.Etcd());
   etcdclient::CallOptions options = context.Call();
   options.timeout = kDefragmentTimeout;
+  options.one_round = true;
   const auto done = etcd->Defragment(slot->pod->endpoint, options);
   if (done.ok() || done.error().code == Code::kDeadlineExceeded) return {};
   return Annotate(done.error(), "defragment member " + step.slot);

@@ -10,7 +10,11 @@ namespace {
 
 using api::TaskOutcome;
 
-constexpr std::chrono::minutes kMaintenanceTimeout{5};  // for one call that rewrites a database
+// A call that reads or rewrites a whole database. It does not redial: an unreachable member may
+// have been removed or have a new address, which only the next reconcile finds out.
+etcdclient::CallOptions MaintenanceCall() {
+  return {.timeout = std::chrono::minutes(5), .one_round = true};
+}
 
 std::string MebibytesOf(std::int64_t bytes) {
   return std::to_string(bytes >> 20) + "Mi";
@@ -62,8 +66,8 @@ Result<TaskResult> ActCompaction(const TaskContext& context, api::TaskStatus& st
   }
   const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const auto done = members.etcd->Compact(Revision{status.revision}, /*physical=*/true,
-                                          {.timeout = kMaintenanceTimeout});
+  const auto done =
+      members.etcd->Compact(Revision{status.revision}, /*physical=*/true, MaintenanceCall());
   // kOutOfRange means that it is already compacted, possibly by a call whose response was lost.
   if (!done.ok() && done.error().code != Code::kOutOfRange) return done.error();
   return TaskResult::Done("the history before revision " + std::to_string(status.revision) +
@@ -103,7 +107,7 @@ Result<TaskResult> ActDefragmentation(const TaskContext& context, api::TaskStatu
     step->message = "skipped, because it is not a responding voter";
     return TaskResult::Again("continuing with the next member");
   }
-  TRY(members.etcd->Defragment(member->endpoint, {.timeout = kMaintenanceTimeout}));
+  TRY(members.etcd->Defragment(member->endpoint, MaintenanceCall()));
   step->outcome = TaskOutcome::kDone;
   const auto after = members.etcd->StatusOf(member->endpoint);
   step->message = MebibytesOf(member->store_bytes) + " before, " +
@@ -130,8 +134,8 @@ Result<HashReport> CompareMembers(const TaskMembers& members, api::TaskStatus& s
   std::vector<MemberHash> hashes;
   for (std::size_t i = 0; i < members.all.size(); ++i) {
     const TaskMember& member = members.all[i];
-    const auto answer = TRY(members.etcd->HashKv(member.endpoint, Revision{revision},
-                                                 {.timeout = kMaintenanceTimeout}));
+    const auto answer =
+        TRY(members.etcd->HashKv(member.endpoint, Revision{revision}, MaintenanceCall()));
     hashes.push_back({member.name, answer.hash(), answer.compact_revision()});
     status.steps[i].outcome = TaskOutcome::kDone;
     status.steps[i].message = "hash " + std::to_string(answer.hash());

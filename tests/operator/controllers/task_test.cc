@@ -64,6 +64,18 @@ TEST_F(TaskTest, AnInconsistentMemberIsReported) {
   EXPECT_THAT(Task("bad")["status"]["steps"], SizeIs(3));
 }
 
+TEST_F(TaskTest, MaintenanceDoesNotBlockOnAMemberThatStopsAfterItsStatusWasRead) {
+  for (const auto& [name, kind] :
+       {std::pair{"check", "checkConsistency"}, {"shrink", "defragment"}}) {
+    stores_.unreachable_once = true;
+    Put(name, {{kind, Json::object()}});
+    EXPECT_THAT(Run(name), StartsWith("Succeeded"));
+    EXPECT_FALSE(stores_.unreachable_once) << kind;
+    EXPECT_EQ(stores_.redialed.count(), 0) << kind;
+  }
+  EXPECT_THAT(stores_.defragmented, SizeIs(3));
+}
+
 TEST_F(TaskTest, AnAlarmIsDisarmedOnlyWhenItsCauseIsGone) {
   cluster_.etcd.FillStore();
   Put("early", {{"disarmAlarm", {{"type", "NoSpace"}}}});
