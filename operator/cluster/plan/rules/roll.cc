@@ -118,13 +118,13 @@ std::string HowToTakeBack(const View& view, const MemberView& late) {
 // Up to 0.4, a second member could join before the first was sealed. ScaleUp then waits for the
 // seal, but a restart interrupts a cluster of two, so the user chooses the time.
 Verdict AskToSeal(const View& view) {
-  if (view.Doomed() || HasAlarm(view, "CORRUPT") || NotReadyYet(view)) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (!PendingRestart(view, member) || !member.pod()->starts_new) continue;
     return kRoll.Wait<WaitingForUser>(
         member.name,
         "the pod of " + member.name + " still has its bootstrap flags, so no member is added",
-        "its restart, which interrupts a cluster of two members: kubectl -n " +
+        "its restart, which interrupts a cluster of two members; check that no quota or admission "
+        "policy would reject a new pod, then run: kubectl -n " +
             view.desired().ns() + " delete pod " + member.name);
   }
   return std::nullopt;
@@ -134,13 +134,6 @@ Verdict AskToSeal(const View& view) {
 Verdict Obstacle(const View& view, const MemberView& member, const std::string& why) {
   if (!view.AllQuiet()) {
     return kRoll.Wait(member.name, why, "all members to be healthy and other changes to finish");
-  }
-  if (view.healthy_voters() < view.spec().replicas) {
-    if (Verdict ask = AskToSeal(view)) return ask;
-    return kRoll.Wait(member.name, why,
-                      Count(view.spec().replicas, "voter") +
-                          " to be running, as spec.replicas requests (currently " +
-                          std::to_string(view.healthy_voters()) + ")");
   }
   if (HasAlarm(view, "CORRUPT")) {
     return kRoll.Wait(member.name, why,
@@ -153,6 +146,13 @@ Verdict Obstacle(const View& view, const MemberView& member, const std::string& 
   if (const MemberView* late = NotReadyYet(view)) {
     return kRoll.Wait(member.name, why,
                       "pod " + late->name + " to be ready" + HowToTakeBack(view, *late));
+  }
+  if (view.healthy_voters() < view.spec().replicas) {
+    if (Verdict ask = AskToSeal(view)) return ask;
+    return kRoll.Wait(member.name, why,
+                      Count(view.spec().replicas, "voter") +
+                          " to be running, as spec.replicas requests (currently " +
+                          std::to_string(view.healthy_voters()) + ")");
   }
   const auto settled = SettledAt(view);
   if (!settled || *settled <= view.now()) return std::nullopt;

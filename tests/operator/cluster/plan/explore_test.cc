@@ -432,6 +432,9 @@ TEST(ExploreTest, TheUserDecidesWhenAnUnsealedMemberOfTwoRestarts) {
       PlayScene("cluster replicas=3\nmember a voter leader new\nmember b voter\n");
   EXPECT_NE(plan.find(" delete pod "), std::string::npos) << plan;
   EXPECT_EQ(plan.find("DeletePod"), std::string::npos) << plan;
+  const std::string restarted =
+      PlayScene("cluster replicas=3\nmember a voter leader\nmember b voter\n");
+  EXPECT_NE(restarted.find("CreateSlot"), std::string::npos) << restarted;
 }
 
 }  // namespace
