@@ -40,8 +40,9 @@ E2E=${QUORATE_E2E_LOGS:-$ROOT/build/release/e2e}
 
 OWN=""  # a second cluster, for this test only
 
-# host_state: what a local cluster could leave on this machine. Lines of clusters that are not this stage's are left out
-# (OURS: its networks), so that somebody else may work here at the same time.
+# host_state: what a local cluster could leave on this machine, without the networks and state directories of other
+# clusters (OURS lists this stage's networks). Container logs and CNI results do not name their cluster, so the cleanup
+# fails if another cluster has started pods since the setup and is still running.
 host_state() {
   {
     ip -4 route | sed 's/^/route /'
@@ -91,7 +92,10 @@ setup_processes() {
 
 setup_containers() {
   "$ROOT/deploy/packages.sh" cluster tests
-  [ -n "$(stage_clusters)" ] || host_state >"$E2E/host.txt"
+  if [ -z "$(stage_clusters)" ]; then
+    rm -f "$E2E/networks.txt"
+    host_state >"$E2E/host.txt"
+  fi
   "$ROOT/deploy/local/parts.sh" tools gojq pause etcd kubernetes coredns minio >/dev/null
   "$ROOT/deploy/plugin.sh" "$QUORATE_BIN"
   "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
