@@ -23,8 +23,8 @@ namespace resources = kube::resources;
 struct SimStores {
   std::vector<std::string> defragmented;  // names of members, in order
   std::int64_t compacted = 0;
-  std::string damaged;            // name of the member whose data differs
-  bool unreachable_once = false;  // the next defragmentation or hash does not reach its member
+  std::string damaged;                    // name of the member whose data differs
+  bool unreachable_once = false;          // the next maintenance call does not reach its member
   std::chrono::milliseconds redialed{0};  // how long a real client would have tried to reach it
 };
 
@@ -40,7 +40,8 @@ class StoreClient final : public etcdclient::Client {
     // "http://a-x1.a-peer.db.svc:2379" -> "a-x1"
     const std::size_t begin = std::min(options.endpoint.size(), std::size_t{7});
     const std::string member = options.endpoint.substr(begin, options.endpoint.find('.') - begin);
-    const bool maintains = path == etcdclient::kDefragment.path || path == etcdclient::kHashKv.path;
+    const bool maintains = path == etcdclient::kDefragment.path ||
+                           path == etcdclient::kHashKv.path || path == etcdclient::kCompact.path;
     if (maintains && std::exchange(stores_.unreachable_once, false)) {
       if (!options.one_round) stores_.redialed += options.timeout.value();
       return Error{Code::kUnavailable, "connection refused"};

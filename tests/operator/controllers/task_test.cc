@@ -65,13 +65,15 @@ TEST_F(TaskTest, AnInconsistentMemberIsReported) {
 }
 
 TEST_F(TaskTest, MaintenanceDoesNotBlockOnAMemberThatStopsAfterItsStatusWasRead) {
-  for (const auto& [name, kind] :
-       {std::pair{"check", "checkConsistency"}, {"shrink", "defragment"}}) {
+  const Json specs = {{"check", {{"checkConsistency", Json::object()}}},
+                      {"compact", {{"compact", {{"keep", "0s"}}}}},
+                      {"shrink", {{"defragment", Json::object()}}}};
+  for (const auto& [name, spec] : specs.items()) {
     stores_.unreachable_once = true;
-    Put(name, {{kind, Json::object()}});
+    Put(name, spec);
     EXPECT_THAT(Run(name), StartsWith("Succeeded"));
-    EXPECT_FALSE(stores_.unreachable_once) << kind;
-    EXPECT_EQ(stores_.redialed.count(), 0) << kind;
+    EXPECT_FALSE(stores_.unreachable_once) << name;
+    EXPECT_EQ(stores_.redialed.count(), 0) << name;
   }
   EXPECT_THAT(stores_.defragmented, SizeIs(3));
 }
