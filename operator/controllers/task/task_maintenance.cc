@@ -94,17 +94,14 @@ Result<TaskResult> ActDefragmentation(const TaskContext& context, api::TaskStatu
   const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
   api::TaskStep* step = NextStep(status.steps, members.all);
-  if (step == nullptr) {
-    return TaskResult::Done(std::to_string(status.steps.size()) + " members were defragmented");
-  }
+  if (step == nullptr) return TaskResult::Done(Summarize(status.steps, "defragmented"));
   // A member does not respond while it is defragmented, so all others must be healthy.
   if (const std::string unreachable = UnreachableVoters(members.all); !unreachable.empty()) {
     return TaskResult::Wait(step->member + " is next; waiting for " + unreachable + " to respond");
   }
   const TaskMember* member = FindMember(members.all, step->member);
   if (member == nullptr || !member->healthy) {
-    step->outcome = TaskOutcome::kDone;
-    step->message = "skipped, because it is not a responding voter";
+    Skip(*step);
     return TaskResult::Again("continuing with the next member");
   }
   TRY(members.etcd->Defragment(member->endpoint, MaintenanceCall()));

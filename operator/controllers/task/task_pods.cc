@@ -112,17 +112,19 @@ Result<TaskResult> EvictMember(const TaskContext& context, api::TaskStep& step) 
 
 Result<TaskResult> ActRestart(const TaskContext& context, api::TaskStatus& status) {
   const std::vector<TaskPod> pods = TRY(PodsOf(context));
-  // While the only member restarts, no member can be queried.
+  const std::string blocker = DisruptionBlocker(context.cluster);
+  // While the only member restarts, no member can be queried. If the cluster is ready without a
+  // pod, the member list shows whether its member was removed.
   for (const api::TaskStep& step : status.steps) {
     const auto pod = std::ranges::find(pods, step.member, &TaskPod::name);
-    if (step.outcome == TaskOutcome::kRunning && (pod == pods.end() || !pod->ready)) {
+    const bool down = pod == pods.end() ? !blocker.empty() : !pod->ready;
+    if (step.outcome == TaskOutcome::kRunning && down) {
       return TaskResult::Wait(step.member + " is restarting");
     }
   }
   const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const RestartChoice choice = ChooseRestart(status.steps, pods, members.all,
-                                             DisruptionBlocker(context.cluster), context.now);
+  const RestartChoice choice = ChooseRestart(status.steps, pods, members.all, blocker, context.now);
   const bool disrupts =
       choice.move == RestartMove::kMoveLeader || choice.move == RestartMove::kEvict;
   if (disrupts && !IsAdmitted(context.task, context.cluster))
@@ -131,9 +133,7 @@ Result<TaskResult> ActRestart(const TaskContext& context, api::TaskStatus& statu
     case RestartMove::kWait:
       return TaskResult::Wait(choice.why);
     case RestartMove::kDone:
-      return TaskResult::Done(
-          std::to_string(status.steps.size()) +
-          (status.steps.size() == 1 ? " member was restarted" : " members were restarted"));
+      return TaskResult::Done(Summarize(status.steps, "restarted"));
     case RestartMove::kMoveLeader: {
       const TaskMember& next = *NextLeaderOf(members.all);
       TRY(members.etcd->MoveLeader(LeaderOf(members.all)->endpoint, next.id));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <string_view>
 #include <tuple>
 
 #include "operator/cluster/status/conditions.h"
@@ -12,6 +13,7 @@ namespace {
 
 // Between a ready pod and the next restart.
 constexpr auto kMemberSettles = std::chrono::seconds(10);
+constexpr std::string_view kSkipped = "skipped, because it is not a responding voter";
 
 // Whether the task must be the only one that works on its cluster.
 bool IsExclusive(const api::EtcdTask& task) {
@@ -51,6 +53,10 @@ std::string NoteRestarts(std::vector<api::TaskStep>& steps, const std::vector<Ta
     const bool is_old = pod != nullptr && pod->uid == step.uid;
     if (is_old && pod->ready) continue;
     const TaskMember* member = FindMember(members, step.member);
+    if (pod == nullptr && member == nullptr) {  // removed by a scale-down or a replacement
+      Skip(step);
+      continue;
+    }
     const bool serves = pod != nullptr && pod->ready && member != nullptr && member->healthy;
     step.outcome = serves ? api::TaskOutcome::kDone : api::TaskOutcome::kRunning;
     step.message = serves ? "has a new pod and is serving" : "its pod is restarting";
@@ -165,6 +171,18 @@ api::TaskStep* NextStep(std::vector<api::TaskStep>& steps, const std::vector<Tas
     last = &step;
   }
   return last;
+}
+
+void Skip(api::TaskStep& step) {
+  step.outcome = api::TaskOutcome::kDone;
+  step.message = kSkipped;
+}
+
+std::string Summarize(const std::vector<api::TaskStep>& steps, const std::string& participle) {
+  const auto skipped = std::ranges::count(steps, kSkipped, &api::TaskStep::message);
+  const auto handled = std::ssize(steps) - skipped;
+  return std::to_string(handled) + (handled == 1 ? " member was " : " members were ") + participle +
+         (skipped == 0 ? "" : ", " + std::to_string(skipped) + " skipped");
 }
 
 RestartChoice ChooseRestart(std::vector<api::TaskStep>& steps, const std::vector<TaskPod>& pods,

@@ -77,6 +77,10 @@ const TaskMember* LeaderOf(const std::vector<TaskMember>& members);
 const TaskMember* NextLeaderOf(const std::vector<TaskMember>& members);
 // Returns the next unfinished step, the leader's last, or nullptr if all are done.
 api::TaskStep* NextStep(std::vector<api::TaskStep>& steps, const std::vector<TaskMember>& members);
+// Finishes a step without acting on its member, which has left or does not serve.
+void Skip(api::TaskStep& step);
+// Describes finished steps, for example "2 members were restarted, 1 skipped".
+std::string Summarize(const std::vector<api::TaskStep>& steps, const std::string& participle);
 
 enum class RestartMove : std::uint8_t { kWait, kMoveLeader, kEvict, kDone };
 struct RestartChoice {

@@ -40,6 +40,37 @@ TEST_F(TaskTest, MembersAreDefragmentedOneByOneAndTheLeaderLast) {
   EXPECT_THAT(kube::Text(Task("defragment"), "/status/steps/0/message"), HasSubstr("1Mi before"));
 }
 
+TEST_F(TaskTest, TheResultDoesNotCountMembersThatLeftBeforeTheirTurn) {
+  const auto scale = [&](int replicas) {
+    cluster_.ChangeSpec([&](Json& spec) { spec["replicas"] = replicas; });
+    EXPECT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  };
+  for (const std::string kind : {"defragment", "restart"}) {
+    scale(4);
+    Put(kind, {{kind, Json::object()}});
+    for (int i = 0; i < 5 && Task(kind)["status"]["steps"].empty(); ++i) Look(kind);
+    scale(3);
+    EXPECT_EQ(Run(kind), "Succeeded: 3 members were " + kind + "ed, 1 skipped");
+  }
+}
+
+TEST_F(TaskTest, ARestartFinishesIfTheRestartingMemberIsReplaced) {
+  Put("restart", {{"restart", Json::object()}});
+  for (int i = 0; i < 100 && !Message("restart").ends_with(" is restarting"); ++i) {
+    cluster_.Pass();
+    Look("restart");
+  }
+  const std::string message = Message("restart");
+  const auto members = cluster_.etcd.members();
+  const auto restarting = std::ranges::find_if(
+      members, [&](const auto& member) { return message == member.name + " is restarting"; });
+  ASSERT_NE(restarting, members.end()) << message;
+  const auto etcd = cluster_.etcd.Connect({"http://a-client.db.svc:2379"});
+  ASSERT_TRUE(etcd->MemberRemove(MemberId{restarting->id}).ok());
+  EXPECT_EQ(Run("restart"), "Succeeded: 2 members were restarted, 1 skipped");
+  EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
 TEST_F(TaskTest, ACompactionKeepsTheLastHour) {
   Put("compact", {{"compact", {{"keep", "1h"}}}});
   Look("compact");
