@@ -71,7 +71,7 @@ struct Server::Impl {
   std::optional<guard::ExitReason> Start();
   std::optional<guard::ExitReason> OpenTls();
   std::optional<guard::ExitReason> BindPorts();
-  // known: of a fresh member: the others, until the log names them.
+  // known: receives the other members, from the log or, for a fresh member, from its formation.
   std::optional<guard::ExitReason> OpenData(node::PeerUrls& known);
   std::optional<guard::ExitReason> OpenState(boot::Boot& boot);
   void MakeNetwork(const boot::Boot& boot);
@@ -188,6 +188,9 @@ std::optional<guard::ExitReason> Server::Impl::OpenData(node::PeerUrls& known) {
     if (member.id != boot.self) known[member.id] = member.peer_urls;
   }
   network->UpdatePeers(known);
+  for (const membership::Member& member : boot.committed_members) {
+    if (member.id != boot.self) known[member.id] = member.peer_urls;
+  }
   if (auto failed = OpenNode(boot)) return failed;
   MakeApi(boot);
   return std::nullopt;
@@ -327,13 +330,10 @@ std::optional<guard::ExitReason> Server::Impl::AwaitRollback() {
   return std::nullopt;
 }
 
-// Runs before this member votes or acknowledges anything. With --force-new-cluster there are no
-// other members to ask, unless this start begins a new member (`known`), where the flag has no
-// effect.
+// Runs before this member votes or acknowledges anything. After --force-new-cluster the log has no
+// other members to ask.
 std::optional<guard::ExitReason> Server::Impl::Greet(const node::PeerUrls& known) {
-  node::PeerUrls others = options.force_new_cluster ? node::PeerUrls() : machine->Peers();
-  if (others.empty()) others = known;
-  const auto begun = guard->Begin(random.Next(), others, options.election_timeout);
+  const auto begun = guard->Begin(random.Next(), known, options.election_timeout);
   return begun.ok() ? *begun : boot::ToExitReason(begun.error());
 }
 

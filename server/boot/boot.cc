@@ -92,23 +92,31 @@ class Booting {
     // cluster of its own beside that of the others, under the same id.
     if (options_.force_new_cluster && !blank_) TRY(Force());
     boot_.start.applied = boot_.backend->position().index;
+    boot_.committed_members = TRY(ListCommittedMembers());
     if (rolls_back) return BeginRollback();
     return Step();
   }
 
-  Result<Step> BeginRollback() {
+  Result<std::vector<Member>> ListCommittedMembers() const {
     const raft::Start& start = boot_.start;
     membership::Cluster cluster(boot_.cluster, options_.max_learners);
-    TRY(cluster.Load(*boot_.backend));
-    raft::Position last = start.compacted;
-    for (const raft::Entry& entry : start.entries) {
-      last = {entry.index, entry.term};
-      if (entry.index > start.applied && entry.index <= start.hard_state.commit) {
-        TRY(FollowMembers(entry, cluster));
-      }
+    if (Status loaded = cluster.Load(*boot_.backend); !loaded.ok()) {
+      return DescribeDamage(loaded.error());
     }
+    for (const raft::Entry& entry : start.entries) {
+      if (entry.type != raft::EntryType::kConfChange || entry.index <= start.applied) continue;
+      // The node reports a malformed entry when it applies it.
+      if (entry.index > start.hard_state.commit || !FollowMembers(entry, cluster).ok()) break;
+    }
+    return cluster.roster()->List();
+  }
+
+  Result<Step> BeginRollback() {
+    const auto& entries = boot_.start.entries;
+    raft::Position last = boot_.start.compacted;
+    if (!entries.empty()) last = {entries.back().index, entries.back().term};
     guard::RollbackState pending{options_.accept_rollback, true, last.term, last.index};
-    for (const Member& member : cluster.roster()->List()) {
+    for (const Member& member : boot_.committed_members) {
       if (!member.is_learner) pending.other_voters[member.id] = member.peer_urls;
     }
     if (blank_) pending.other_voters.clear();  // a new member only records the label

@@ -48,6 +48,8 @@ struct Boot {
   raft::Start start;
   // Of a fresh member: the members to contact until the log names them.
   std::vector<membership::Member> known_members;
+  // As of the last committed entry. The store lacks the changes since its last flush.
+  std::vector<membership::Member> committed_members;
 };
 
 // Sleeps so long. False when a signal has come; the start then ends with ExitCode::kOk.

@@ -56,9 +56,12 @@ void Publication::KeepGoodTexts() {
   });
 }
 
+// The read waits until the log is replayed, which may repeat the publication of an earlier start.
 void Publication::Publish() {
-  if (!Known()) parts_.loop->Post([this] { WaitUntilKnown(); });
-  Propose();
+  parts_.driver->Read(node::Consistency::kSerializable, [this](const Status& replayed) {
+    if (replayed.ok() && !Known()) parts_.loop->Post([this] { WaitUntilKnown(); });
+    Propose();
+  });
 }
 
 void Publication::Propose() {

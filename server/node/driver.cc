@@ -57,6 +57,13 @@ void LogNote(const raft::Note& note, MemberId self) {
   }
 }
 
+std::string DescribeDivergedLog(LogIndex index) {
+  return "the leader's log contradicts this member's log at index " + std::to_string(index.value) +
+         ": the cluster went on from older copies of its data, so this directory may have writes "
+         "that the others lack; keep a copy, then remove this member and add it again with an "
+         "empty data directory";
+}
+
 }  // namespace
 
 Status Validate(const Options& options) {
@@ -333,6 +340,9 @@ void Driver::Drive() {
 void Driver::Act(raft::Effects effects) {
   for (const raft::Note& note : effects.notes) LogNote(note, self_);
   if (effects.lost_index.value != 0) return FailWentBack(effects.lost_index);
+  if (effects.diverged_index.value != 0) {
+    return Fail(Exit::kDataRolledBack, DescribeDivergedLog(effects.diverged_index));
+  }
   Write(effects);
   QUORATE_CRASH_SITE("node.before_send");
   if (!effects.messages.empty()) network_.Send(effects.messages);

@@ -89,6 +89,8 @@ struct Effects {
   // Not 0: we acknowledged the entries up to here to the leader, but our log ends before this
   // index. So the disk now holds an older state than it once did.
   LogIndex lost_index;
+  // Not 0: at this index the leader's log contradicts our committed entries. The member must stop.
+  LogIndex diverged_index;
   std::vector<Note> notes;
 };
 
@@ -195,7 +197,8 @@ class Core {
     LogIndex last_of_two;
     std::uint64_t uncommitted_bytes = 0;
     std::uint32_t heartbeat_elapsed = 0;
-    std::vector<LogIndex> acked;  // scratch of MaybeCommit
+    std::vector<MemberId> diverged;  // have committed entries that this log lacks
+    std::vector<LogIndex> acked;     // scratch of MaybeCommit
   };
   struct Given {  // what the last Effects told
     HardState hard_state;

@@ -1,6 +1,7 @@
 // A follower's turn: take the leader's entries, commit index and snapshots, and forward requests
 // that only a leader can handle.
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,44 @@
 #include "server/raft/core.h"
 
 namespace quorate::server::raft {
+namespace {
+
+// Whether a log with an entry at this position must lack one of our committed entries. Terms never
+// decrease along a log, which also tells about positions that we have compacted or not committed.
+bool ContradictsCommitted(const Log& log, Position theirs) {
+  if (theirs.index > log.committed()) return theirs.term < log.TermAt(log.committed());
+  if (const std::optional<Term> ours = log.TermAt(theirs.index)) return theirs.term != *ours;
+  return theirs.term > log.TermAt(log.first_index() - 1);
+}
+
+// Members whose disks went back can elect a second leader for a term, so that a position no longer
+// identifies an entry.
+bool HasOtherEntry(const Log& log, Position position, std::string_view digest) {
+  const std::string ours = log.Matches(position) ? log.DigestAt(position.index) : "";
+  return !ours.empty() && !digest.empty() && ours != digest;
+}
+
+// A leader has all entries that were committed up to its term, unless a majority has lost data.
+std::optional<LogIndex> FindContradiction(const Log& log, const Message& message) {
+  if (message.type == MessageType::kHeartbeat) return std::nullopt;
+  Position first{message.index, message.log_term};
+  if (message.type == MessageType::kSnap) {
+    first = {message.snapshot->metadata.index, message.snapshot->metadata.term};
+  }
+  if (ContradictsCommitted(log, first) || HasOtherEntry(log, first, message.context)) {
+    return first.index;
+  }
+  for (const Entry& entry : message.entries) {
+    if (entry.index > log.last_index()) break;
+    const Position theirs{entry.index, entry.term};
+    if (ContradictsCommitted(log, theirs) || HasOtherEntry(log, theirs, DigestOf(entry))) {
+      return entry.index;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 void Core::StepFollower(Message& message) {
   CHECK(role_ == Role::kFollower);
@@ -21,6 +60,10 @@ void Core::StepFollower(Message& message) {
         return Drop(message, "this term has another leader");
       }
       CHECK(message.term == term_);
+      if (const std::optional<LogIndex> index = FindContradiction(log_, message)) {
+        effects_.diverged_index = std::max(effects_.diverged_index, *index);
+        return Drop(message, "contradicts a committed entry");
+      }
       election_elapsed_ = 0;
       leader_ = message.from;
       if (message.type == MessageType::kApp) return HandleAppend(message);
@@ -34,6 +77,12 @@ void Core::StepFollower(Message& message) {
       AddNote(Note::Level::kInfo, "campaigns at the request of " + ToHex(message.from.value));
       return Hup(true);
     case MessageType::kReadIndexResp:
+      // If we have yet to commit the index, the read waits for appends, which compare the logs.
+      // Otherwise its entry must be the leader's: of this term, and acknowledged to it.
+      if (message.index <= log_.committed() &&
+          (!CommittedInTerm() || (message.reject && told_ < message.index))) {
+        return Drop(message, "this log is not known to match the leader's");
+      }
       effects_.reads.push_back({message.index, std::string(message.entries[0].data.view())});
       return;
     default:
@@ -53,7 +102,8 @@ void Core::HandleAppend(Message& message) {
   const LogIndex last = message.index + message.entries.size();
   switch (log_.TrySplice({message.index, message.log_term}, message.entries)) {
     case Log::Splice::kConflictsWithCommitted:
-      return Drop(message, "contradicts a committed entry");
+      CHECK(false);  // the entries begin behind the commit index
+      return;
     case Log::Splice::kDone:
       QUORATE_CRASH_SITE("raft.appended");
       CHECK(last <= log_.last_index());
@@ -103,9 +153,6 @@ void Core::HandleSnapshot(const Message& message) {
   const SnapshotMetadata& metadata = message.snapshot->metadata;
   if (Result<Config> config = Config::From(metadata.conf_state); !config.ok()) {
     return Drop(message, config.error().message);
-  }
-  if (metadata.index > log_.committed() && metadata.term < log_.TermAt(log_.committed())) {
-    return Drop(message, "contradicts a committed entry");
   }
   Message answer;
   answer.type = MessageType::kAppResp;

@@ -1,5 +1,6 @@
 // A leader's turn: proposals, acknowledgements, reads, handing over, and stepping down when it no
 // longer reaches a majority.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -13,6 +14,10 @@ namespace quorate::server::raft {
 namespace {
 
 constexpr const char* kIgnoredChange = "ignored a configuration change: another is not applied yet";
+
+bool Includes(const std::vector<MemberId>& members, MemberId member) {
+  return std::ranges::find(members, member) != members.end();
+}
 
 }  // namespace
 
@@ -56,7 +61,12 @@ void Core::HandleAppendResponse(const Message& message, Progress& progress) {
     return;
   }
   if (message.index > log_.last_index()) {
-    return Drop(message, "acknowledges entries that do not exist");
+    if (!Includes(leading_->diverged, message.from)) leading_->diverged.push_back(message.from);
+  }
+  // Our log will grow past that index, but with other entries. The probes go on, because they show
+  // the member that it must stop.
+  if (Includes(leading_->diverged, message.from)) {
+    return Drop(message, "it has committed entries that this log lacks; replace that member");
   }
   // The answer to a probe ends the probe even if it acknowledges nothing new.
   const bool moved = progress.Acknowledge(message.index);
@@ -137,10 +147,14 @@ void Core::AnswerRead(LogIndex index, ReadRequest request) {
     effects_.reads.push_back({index, std::move(request.context)});
     return;
   }
+  if (Includes(leading_->diverged, request.from)) return;
   Message answer;
   answer.type = MessageType::kReadIndexResp;
   answer.to = request.from;
   answer.index = index;
+  // Tells the member that it has acknowledged nothing in this term. etcd ignores the field.
+  const auto reader = leading_->progress.find(request.from);
+  answer.reject = reader == leading_->progress.end() || reader->second.match() == LogIndex{};
   answer.entries.emplace_back().data = Payload(std::move(request.context));
   Send(std::move(answer));
 }

@@ -4,7 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
 
 namespace quorate::server::raft {
 namespace {
@@ -15,6 +17,14 @@ constexpr std::uint64_t kEntryOverheadBytes = 16;
 
 std::uint64_t SizeOf(const Entry& entry) {
   return entry.data.size() + kEntryOverheadBytes;
+}
+
+std::string DigestOf(const Entry& entry) {
+  std::string digest;
+  if (entry.type != EntryType::kNormal) return digest;
+  const std::uint32_t crc = Crc32c(0, AsBytes(entry.data.view()));
+  for (const unsigned shift : {24U, 16U, 8U, 0U}) digest += static_cast<char>(crc >> shift);
+  return digest;
 }
 
 Log::Log(Position compacted, std::vector<Entry> entries, LogIndex committed, LogIndex applied)
@@ -43,6 +53,10 @@ std::optional<Term> Log::TermAt(LogIndex index) const {
   if (index == compacted_.index) return compacted_.term;
   if (index < compacted_.index || index > last_index()) return std::nullopt;
   return entries_[Offset(index)].term;
+}
+
+std::string Log::DigestAt(LogIndex index) const {
+  return index < first_index() || index > last_index() ? "" : DigestOf(At(index));
 }
 
 bool Log::IsUpToDate(Position candidate) const {

@@ -57,6 +57,7 @@ class Log {
   // Nothing for an index that is compacted away or not there yet; the compacted index itself has
   // its term.
   std::optional<Term> TermAt(LogIndex index) const;
+  std::string DigestAt(LogIndex index) const;  // empty if the entry is not in memory
   bool Matches(Position position) const { return TermAt(position.index) == position.term; }
   bool IsUpToDate(Position candidate) const;
 
@@ -122,5 +123,9 @@ class Log {
 
 // The size of an entry for all limits: its data and a fixed number of bytes for the rest.
 std::uint64_t SizeOf(const Entry& entry);
+
+// The big-endian CRC-32C of the entry's data, which a probe has as its context for the entry before
+// it. Empty for a configuration change, because each founder encodes the first ones by itself.
+std::string DigestOf(const Entry& entry);
 
 }  // namespace quorate::server::raft

@@ -88,6 +88,7 @@ bool Core::SendAppend(MemberId to, Progress& progress, bool with_entries) {
   message.index = previous;
   message.log_term = *term;
   message.commit = log_.committed();
+  if (progress.state() == Progress::State::kProbe) message.context = log_.DigestAt(previous);
   if (with_entries) {
     const std::uint64_t bytes_max = QUORATE_SITE("raft.one_entry") ? 1 : options_.message_bytes_max;
     message.entries = log_.Slice(progress.next(), log_.last_index() + 1, bytes_max);

@@ -151,6 +151,8 @@ void Core::AppendState(std::string& out) const {
   leading.reads.AppendState(out);
   Reads(out, leading.early_reads);
   leading.waiting.AppendState(out);
+  Number(out, leading.diverged.size());
+  for (const MemberId member : leading.diverged) Number(out, member.value);
   for (std::uint64_t field :
        {leading.transferee.value, leading.pending_conf_index.value,
         static_cast<std::uint64_t>(leading.leaving), leading.last_of_two.value,

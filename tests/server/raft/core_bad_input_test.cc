@@ -143,6 +143,69 @@ TEST(CoreTest, ASnapshotOfATermBeforeACommittedEntryIsDropped) {
   EXPECT_EQ(core.last_index(), LogIndex{2});
 }
 
+// Has committed the entries 2 to 4 of term 2.
+Core MakeNewestCopy() {
+  Core core(MakeOptions(), MakeStart(3));
+  core.Step(Append(2, 1, 1, {2, 2, 2}, 4));
+  Drive(core);
+  return core;
+}
+
+// Two members were restored from older copies and elected a leader. The third acknowledged its own
+// commit index, and went on serving its own data.
+TEST(CoreTest, ALeaderThatContradictsACommittedEntryIsReportedAndGetsNoAnswer) {
+  Message same_term = Append(2, 2, 2, {2});
+  same_term.entries[0].data = Payload("another write");
+  Message probe = Append(2, 3, 2, {});
+  probe.context = DigestOf(same_term.entries[0]);
+  for (const Message& message :
+       {Append(3, 2, 2, {3}), Append(3, 3, 3, {}), SnapshotAt(3, 3, {1, 2, 3}), same_term, probe}) {
+    Core core = MakeNewestCopy();
+    core.Step(message);
+    EXPECT_EQ(Core(core).TakeEffects().diverged_index, LogIndex{3});
+    EXPECT_TRUE(Drive(core).empty());
+  }
+}
+
+TEST(CoreTest, ACompactedLogTellsAContradictionFromADelayedAppend) {
+  Core core = MakeNewestCopy();
+  core.CompactLog(LogIndex{4});
+  core.Step(Append(3, 1, 1, {2, 2}));
+  EXPECT_EQ(core.TakeEffects().diverged_index, LogIndex{});
+  core.Step(Append(3, 1, 1, {2, 3}));
+  EXPECT_EQ(core.TakeEffects().diverged_index, LogIndex{3});
+}
+
+TEST(CoreTest, AReadIndexThatIsOfAnEarlierTermInOurLogServesNoRead) {
+  Core core = MakeNewestCopy();
+  core.Step(From(2, MessageType::kHeartbeat, 3));
+  Message answer = From(2, MessageType::kReadIndexResp, 3);
+  answer.index = LogIndex{4};
+  answer.entries.emplace_back();
+  core.Step(answer);
+  EXPECT_TRUE(core.TakeEffects().reads.empty());
+}
+
+// Such a member may run etcd or an earlier release, which do not stop by themselves.
+TEST(CoreTest, AMemberThatAcknowledgedMoreThanTheLeaderHasNeitherCountsNorReads) {
+  Core core = MakeLeader(MakeOptions(), MakeStart(3));
+  std::vector<Payload> write{Payload("x")};
+  const LogIndex next = core.last_index() + 1;
+  core.Step(Acknowledgement(3, 2, next));
+  core.Propose(write);
+  Drive(core);
+  core.Step(Acknowledgement(3, 2, next));
+  EXPECT_LT(core.committed(), next);
+  core.Step(Acknowledgement(2, 2, next));
+  Drive(core);
+  for (const std::uint64_t member : {2U, 3U}) {
+    Message read = From(member, MessageType::kReadIndex, 0);
+    read.entries.emplace_back();
+    core.Step(read);
+    EXPECT_EQ(Drive(core).size(), member == 2 ? 1U : 0U);
+  }
+}
+
 TEST(CoreTest, AStoredTermThatWouldOverflowIsRefused) {
   Start start = MakeStart(3);
   start.hard_state.term = Term{UINT64_MAX};

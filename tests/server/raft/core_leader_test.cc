@@ -196,6 +196,7 @@ TEST(CoreTest, AFollowerIgnoresAReadIndexFromAnEarlierTerm) {
   Drive(core);
   for (const std::uint64_t term : {2U, 3U}) {
     Message answer = From(2, MessageType::kReadIndexResp, term);
+    answer.index = LogIndex{2};
     answer.entries.emplace_back().data = Payload("context");
     core.Step(answer);
     EXPECT_EQ(core.TakeEffects().reads.size(), term == 3 ? 1U : 0U);

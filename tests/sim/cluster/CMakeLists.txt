@@ -17,7 +17,7 @@ add_executable(quorate-sim main.cc)
 target_link_libraries(quorate-sim PRIVATE quorate::simulator quorate::options vendor::mimalloc)
 
 quorate_test(sim_site SOURCES site_test.cc USES raft_sim LABELS unit sim)
-quorate_test(cluster_sim APART SOURCES fitness_test.cc sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
+quorate_test(cluster_sim APART SOURCES fitness_test.cc old_disks_test.cc sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
   EXCEPT "SimTest.FreshSeeds*")
 
 # Samples of fresh seeds. The release gate runs more (full.cluster_sim).

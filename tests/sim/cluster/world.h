@@ -58,8 +58,10 @@ class World {
   std::uint64_t events() const { return count_; }
   bool verbose() const { return verbose_; }
 
+  // For a fault that breaks Raft's assumptions, after which the test checks what must still hold.
+  void IgnoreViolations() { ignores_violations_ = true; }
   void Fail(std::string text) {
-    if (violation_) return;
+    if (violation_ || ignores_violations_) return;
     char at[32];
     std::snprintf(at, sizeof at, "at %.6fs: ", Seconds());
     violation_ = at + std::move(text);
@@ -89,6 +91,7 @@ class World {
   }
 
   const bool verbose_;
+  bool ignores_violations_ = false;
   Time now_{0};
   std::priority_queue<Event> events_;
   std::uint64_t last_ = 0;

@@ -1,6 +1,8 @@
 """Members that start on imported, copied or forced data directories, or with other flags than before."""
+import os
 import pathlib
 import shutil
+import signal
 import subprocess
 import unittest
 
@@ -8,6 +10,7 @@ from changing_cluster import ETCD_3_6, QUORATE, ChangingClusterTest, peer_url
 from members import BIN, PATIENCE, accepts, eventually, isolate
 
 LENIENT = "--strict-reconfig-check=false"
+NO_RESERVE = "--quorate-disk-reserve-bytes=0"
 
 
 class ImportTest(ChangingClusterTest):
@@ -156,6 +159,44 @@ class RollbackTest(ChangingClusterTest):
         self.stop(1)
         self.put_copy_back(1)
         self.start_member(1, 3, self.FLAG, "--election-timeout=30000")
+        self.assertEqual(self.members[1].wait(PATIENCE), 16)
+
+    def copy_running_members(self) -> None:
+        """Leaves all members stopped on copies, of which member 3 has the newest."""
+        for number in (1, 2, 3):
+            for _ in range(10):
+                self.ctl_when_ready("put", "k", f"copy {number}", member=number)
+            self.members[number].send_signal(signal.SIGSTOP)
+            os.waitpid(self.members[number].pid, os.WUNTRACED)
+            shutil.copytree(self.data(number), self.work / f"copy{number}")
+            self.members[number].send_signal(signal.SIGCONT)
+        self.kill(1, 2, 3)
+        for number in (1, 2, 3):
+            self.put_copy_back(number)
+
+    def test_a_newer_copy_that_comes_late_exits_without_serving(self) -> None:
+        """It took the replay of its log for its publication, and served its own keys under the others' leader."""
+        self.start(NO_RESERVE, size=3)
+        self.copy_running_members()
+        for number in (1, 2):
+            (self.data(number) / "member/recollection.json").unlink()  # as if they had not saved it yet
+            self.start_member(number, 3)
+        self.ctl_when_ready("put", "k", "after")
+        self.start_member(3, 3)
+        self.assertEqual(self.members[3].wait(PATIENCE), 16)
+        self.assertIn("contradicts this member's log", self.log("m3"))
+        self.assertEqual(self.log("m3").count("ready to serve client requests"), 1)
+        self.assertEqual(self.value("k"), "after")
+
+    def test_a_copy_that_was_never_flushed_asks_the_others(self) -> None:
+        self.start(NO_RESERVE, size=3)
+        self.kill(1)
+        shutil.copytree(self.data(1), self.work / "copy1")
+        self.serve(1, "--election-timeout=5000")
+        self.kill(1, 2)
+        eventually(lambda: self.metric("etcd_server_has_leader", 3) == 0)
+        self.put_copy_back(1)
+        self.start_member(1, 3, "--election-timeout=30000")
         self.assertEqual(self.members[1].wait(PATIENCE), 16)
 
 
