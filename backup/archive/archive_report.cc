@@ -144,7 +144,7 @@ std::string CatalogJson(const StoreContents& contents) {
     const snapshot::Manifest& manifest = entry.manifest;
     backups.push_back({{"location", entry.location},
                        {"created", manifest.created},
-                       {"revision", manifest.revision},
+                       {"revision", manifest.last()},
                        {"sizeBytes", manifest.size_bytes},
                        {"storedBytes", manifest.stored_bytes},
                        {"key", manifest.key},

@@ -41,7 +41,7 @@ ClusterFacts FactsOf(const StoreContents& contents, const Trace& head) {
     if (!entry.has_manifest()) continue;
     facts.backups.push_back(&entry);
     facts.begin = std::min(facts.begin, snapshot::CreatedAt(entry));
-    facts.highest = std::max(facts.highest, entry.manifest.revision);
+    facts.highest = std::max(facts.highest, entry.manifest.last());
   }
   for (const ArchiveLine& line : contents.lines) {
     if (line.folder != head.folder || line.last() == 0) continue;
@@ -134,7 +134,7 @@ bool Continues(const ClusterFacts& cluster, const ClusterFacts& earlier) {
   };
   for (const snapshot::Entry* backup : cluster.backups)
     compare(backup->timeline,
-            {snapshot::CreatedAt(*backup), backup->manifest.revision, backup->manifest.cluster_id});
+            {snapshot::CreatedAt(*backup), backup->manifest.last(), backup->manifest.cluster_id});
   for (const ArchiveLine* line : cluster.lines)
     compare(line->timeline, {line->end(), line->last(), ToHex(line->cluster)});
   return is_later && !was_behind;

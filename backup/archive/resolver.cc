@@ -166,8 +166,7 @@ std::optional<RecoveryRange> NewerThan(const RestorePoint& point, const NewestSt
 std::int64_t HighestRevision(const StoreContents& contents) {
   std::int64_t highest = 0;
   for (const snapshot::Entry& entry : contents.entries) {
-    highest =
-        std::max({highest, entry.manifest.revision, snapshot::RevisionInName(entry.location)});
+    highest = std::max({highest, entry.manifest.last(), snapshot::RevisionInName(entry.location)});
   }
   for (const ArchiveLine& line : contents.lines) highest = std::max(highest, line.last());
   for (const snapshot::StoredTimeline& timeline : contents.timelines)

@@ -318,28 +318,30 @@ Result<RestorePlan> ChoosePlan(const StoreContents& contents, const RestoreTarge
 
 std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
   std::vector<RecoveryRange> ranges;
-  std::map<const ArchiveLine*, std::size_t> newest;  // the last range of a line
+  // The last range of a line, and the end of its chain. A snapshot may reach further.
+  std::map<const ArchiveLine*, std::pair<std::size_t, std::int64_t>> newest;
   for (const Origin& origin : FindOrigins(contents)) {
     const ArchiveLine* const line = origin.line;
     if (const auto known = newest.find(line); known != newest.end()) {
-      RecoveryRange& range = ranges[known->second];
-      if (range.first <= origin.revision && origin.revision <= range.last) {
+      const auto [index, archived] = known->second;
+      RecoveryRange& range = ranges[index];
+      if (range.first <= origin.revision && origin.revision <= archived) {
         ++range.backups;
+        const std::int64_t last = std::max(archived, origin.last_in_snapshot());
+        if (last < range.last) continue;
+        range.last = last;
         range.last_backup = origin.backup->location;
         continue;
       }
     }
     const SegmentChain chain = origin.Chain();
     ranges.push_back({origin.folder, origin.cluster_id, origin.timeline, origin.revision,
-                      chain.last, origin.at, chain.until, origin.forked() ? 0U : 1U,
-                      origin.backup->location});
-    if (line == nullptr) {
-      ranges.back().last = std::max(chain.last, origin.last_in_snapshot());
-      continue;
-    }
+                      std::max(chain.last, origin.last_in_snapshot()), origin.at, chain.until,
+                      origin.forked() ? 0U : 1U, origin.backup->location});
+    if (line == nullptr) continue;
     ranges.back().line = line->line;
     if (origin.is_dead_end) continue;
-    newest[line] = ranges.size() - 1;
+    newest[line] = {ranges.size() - 1, chain.last};
     const std::optional<UntimedSpan> before = SpanBeforeLine(origin);
     if (before && before->revision <= chain.last) ranges.back().untimed.push_back(*before);
     // If the first segment is unusable, a heartbeat can make the chain end within the span.

@@ -155,7 +155,7 @@ Result<RestorePlan> PlanNewestFrom(objectstore::ObjectStore& store, const snapsh
   StoreContents contents =
       TRY(ReadAround(store, snapshot::FolderAbove(backup.location), backup, options));
   const snapshot::ArchiveTime created = snapshot::CreatedAt(backup);
-  RestorePlan plan{contents.entries.front(), {{}, backup.manifest.revision, created}};
+  RestorePlan plan{contents.entries.front(), {{}, backup.manifest.last(), created}};
   plan.timeline = plan.backup.timeline;
   if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
   const NewestStates newest = ResolveNewest(contents, options.now);

@@ -13,7 +13,7 @@ void AddTraceOf(const StoreContents& contents, const snapshot::Entry& entry,
   const std::string folder = snapshot::FolderAbove(entry.location);
   Trace trace{folder,
               entry.timeline,
-              {snapshot::CreatedAt(entry), entry.manifest.revision, entry.manifest.cluster_id},
+              {snapshot::CreatedAt(entry), entry.manifest.last(), entry.manifest.cluster_id},
               LineOf(contents.lines, entry),
               &entry};
   if (!entry.has_manifest()) {
@@ -34,8 +34,6 @@ void AddTraceOf(const StoreContents& contents, const snapshot::Entry& entry,
     known.backup = &entry;
     return;
   }
-  trace.state.revision =
-      std::max(trace.state.revision, trace.line == nullptr ? entry.manifest.last_revision : 0);
   traces.push_back(std::move(trace));
 }
 

@@ -180,10 +180,7 @@ Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& lo
   Source source{plan.backup, plan.timeline, plan.chain.until, nullptr, "", plan.folder};
   if (target.newest) {
     if (plan.obstacle) source.warning = "from this backup, " + plan.obstacle->message;
-    const snapshot::Manifest& manifest = plan.backup.manifest;
-    if (plan.inherited.empty() &&
-        plan.chain.last <= std::max(manifest.revision, manifest.last_revision))
-      return source;
+    if (plan.inherited.empty() && plan.chain.last <= plan.backup.manifest.last()) return source;
   }
   std::size_t segments = plan.chain.segments.size();
   for (const archive::InheritedChanges& changes : plan.inherited)
@@ -230,7 +227,8 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
 snapshot::Manifest Source::Restored() const {
   snapshot::Manifest manifest = entry.manifest;
   if (!entry.plain) manifest.timeline = timeline;
-  if (later != nullptr) manifest.revision = later->last();
+  manifest.revision = later != nullptr ? later->last() : manifest.last();
+  manifest.last_revision = 0;
   return manifest;
 }
 

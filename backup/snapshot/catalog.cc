@@ -125,7 +125,7 @@ retention::Backup ToRetentionBackup(const Entry& entry) {
 }
 
 std::string Describe(const Entry& entry) {
-  return entry.location + " (revision " + std::to_string(entry.manifest.revision) + " of " +
+  return entry.location + " (revision " + std::to_string(entry.manifest.last()) + " of " +
          entry.manifest.created + ")";
 }
 

@@ -70,6 +70,8 @@ struct Manifest {
   std::string key_id;
   std::string sealed;  // the sealed part, hexadecimal
 
+  // The revision that a restore of the backup alone has. Reports and comparisons use this one.
+  std::int64_t last() const { return last_revision > revision ? last_revision : revision; }
   bool encrypted() const { return !key_id.empty(); }
   offline::ExpectedContent content() const { return {revision, key_count}; }
   bool operator==(const Manifest&) const = default;

@@ -25,7 +25,7 @@ std::string SuccessReport(const std::string& location, const Manifest& manifest,
   Json json = {{backup_contract::kOkField, true}};
   if (!location.empty()) {
     json[backup_contract::kLocationField] = location;
-    json[backup_contract::kRevisionField] = manifest.revision;
+    json[backup_contract::kRevisionField] = manifest.last();
     json[backup_contract::kSizeBytesField] = manifest.size_bytes;
     json[backup_contract::kStoredBytesField] = manifest.stored_bytes;
     json[backup_contract::kSha256Field] = manifest.sha256;

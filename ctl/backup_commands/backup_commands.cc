@@ -101,7 +101,7 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   if (!saved.ok()) return run.Failed(saved.error());
   const backup::snapshot::Manifest& manifest = saved->manifest;
   session.out() << "Backup saved at " << (*store)->AddressOf(saved->location) << "\n"
-                << "Location " << saved->location << "\nRevision " << manifest.revision << ", "
+                << "Location " << saved->location << "\nRevision " << manifest.last() << ", "
                 << output::FormatBytes(manifest.size_bytes) << " stored as "
                 << output::FormatBytes(manifest.stored_bytes) << ", read from "
                 << (manifest.member.empty() ? manifest.member_id : manifest.member) << "\n";
@@ -135,7 +135,7 @@ std::vector<std::string> RowOf(const backup::snapshot::Entry& entry) {
   if (!entry.problem.empty()) return {entry.location, "", "", "", "", "", entry.problem};
   return {entry.location,
           manifest.created,
-          std::to_string(manifest.revision),
+          std::to_string(manifest.last()),
           output::FormatBytes(manifest.size_bytes),
           output::FormatBytes(manifest.stored_bytes),
           manifest.server_version,

@@ -123,6 +123,26 @@ TEST_F(ResolverTest, AForkMayBeAtAChangeThatOnlyTheSnapshotHas) {
   ExpectNewestIsRestored();
 }
 
+// A restore of a backup that was taken during writes reported that same backup as newer data.
+TEST_F(ResolverTest, ABackupHasOneLastRevisionWithAndWithoutAnArchive) {
+  world_.cluster.before_snapshot = [&](const std::string&) {
+    world_.Write(3);
+    return Status();
+  };
+  const std::string busy = world_.Backup();
+  variables_[backup_contract::kTargetClusterVariable] = "ns/db";
+  for (int round = 0; round < 2; ++round) {
+    ExpectNewestIsRestored();
+    for (const std::string& output : {Command({"restore", "ns/db", "--newest"}),
+                                      Command({"verify", busy}), Command({"catalog"})})
+      EXPECT_THAT(output, AllOf(HasSubstr(R"("revision":13,)"), Not(HasSubstr("newerRevision"))));
+    EXPECT_THAT(Command({"restore", busy, "--revision=12"}),
+                AllOf(HasSubstr(R"("revision":12,)"), HasSubstr(R"("newerRevision":"13")")));
+    std::erase_if(world_.bucket.objects,
+                  [](const auto& object) { return object.first.starts_with("ns/db/u/archive/"); });
+  }
+}
+
 TEST_F(ResolverTest, FollowsForksThroughOtherUidsAndNamespaces) {
   RestoreTo(6);
   world_.options.cluster_uid = "v";
