@@ -29,7 +29,7 @@ func changesCommand(s *session) *cobra.Command {
 	passed.String("since", "24h", "The start of the range: a time, or an age such as 90m")
 	passed.String("until", "", "The end of the range: a time, or an age (default: now)")
 	passed.Bool("deletions", false, "Only deletions")
-	passed.Uint("limit", 1000, "The maximum number of revisions")
+	passed.Uint("limit", 1000, "How many of the newest revisions to list")
 	passed.Uint("names", 10, "The maximum number of keys to name for each revision")
 	cmd.Flags().AddFlagSet(passed)
 	bindStoreFlag(s, cmd, &storeName)

@@ -41,7 +41,7 @@ class LineSearch {
     std::erase_if(segments, [this](const auto& one) { return !MayHaveChanges(one, query_); });
     auto pool = TRY(access.make_pool(segments.size()));
     archive::SegmentFetcher fetcher(access.store, segments, std::move(pool));
-    for (std::size_t i = 0; i < segments.size() && !found_.truncated; ++i) {
+    for (std::size_t i = 0; i < segments.size(); ++i) {
       if (segments[i].last <= seen_) continue;
       const auto object = TRY(fetcher.Fetch(i));
       const auto parsed = archive::ParseStoredSegment(access.store, segments[i].key(), *object,
@@ -62,7 +62,7 @@ class LineSearch {
  private:
   void Visit(const archive::SegmentHead& head, const archive::RevisionChanges& changes) {
     // The segments of two concurrent archivers overlap.
-    if (changes.revision <= seen_ || found_.truncated) return;
+    if (changes.revision <= seen_) return;
     seen_ = changes.revision;
     FoundRevision revision;
     revision.folder = line_.folder;
@@ -74,14 +74,23 @@ class LineSearch {
     }
     if (revision.at < query_.from || revision.after.value_or(revision.at) > query_.until) return;
     AddMatchingKeys(changes, query_, revision);
-    const bool matches = revision.puts + revision.deletions > 0;
-    found_.truncated = matches && found_.revisions.size() == query_.revisions_max;
-    if (found_.truncated) return;
-    if (matches) found_.revisions.push_back(std::move(revision));
+    if (revision.puts + revision.deletions > 0) Add(std::move(revision));
     if (searched_ + 1 != changes.revision) {
       found_.searched.push_back({line_.timeline, changes.revision, 0});
     }
     searched_ = found_.searched.back().last = changes.revision;
+  }
+
+  void Add(FoundRevision revision) {
+    if (revision.deletions > 0) {
+      ++found_.deleting_revisions;
+      std::optional<FoundRevision>& largest = found_.largest_deletion;
+      if (!largest || largest->deletions <= revision.deletions) largest = revision;
+    }
+    found_.revisions.push_back(std::move(revision));
+    if (found_.revisions.size() <= query_.revisions_max) return;
+    found_.revisions.pop_front();
+    ++found_.omitted;
   }
 
   const archive::ArchiveLine& line_;

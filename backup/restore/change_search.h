@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -54,9 +55,12 @@ struct SearchedSpan {
 };
 
 struct FoundChanges {
-  std::vector<FoundRevision> revisions;  // line by line, oldest first
+  std::deque<FoundRevision> revisions;  // the newest revisions_max; line by line, oldest first
+  // These two cover the whole range. Among equally large deletions, the newest counts.
+  std::optional<FoundRevision> largest_deletion;
+  std::size_t deleting_revisions = 0;
   std::vector<SearchedSpan> searched;
-  bool truncated = false;        // by revisions_max
+  std::size_t omitted = 0;       // older revisions that match
   std::optional<Error> skipped;  // why the last unusable segment was not searched
 };
 

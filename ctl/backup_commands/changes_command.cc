@@ -96,7 +96,7 @@ nlohmann::ordered_json ChangesJson(const FoundChanges& changes) {
     }
     list.push_back(std::move(one));
   }
-  return {{"revisions", std::move(list)}, {"truncated", changes.truncated}};
+  return {{"revisions", std::move(list)}, {"truncated", changes.omitted > 0}};
 }
 
 Result<std::string> PrintChanges(const output::Style& style, const FoundChanges& changes) {
@@ -129,10 +129,13 @@ void ExplainSearch(std::ostream& err, const FoundChanges& changes, const ChangeQ
     err << "The archive has no revision from " << backup::snapshot::ToText(query.from) << " to "
         << backup::snapshot::ToText(query.until) << ".\n";
   }
-  if (changes.truncated) {
-    err << "Stopped at --limit; continue with --since "
-        << backup::snapshot::ToText(changes.revisions.back().at) << ".\n";
-  } else if (archive_end < query.until) {
+  if (changes.omitted > 0) {
+    err << "Only the newest " << changes.revisions.size() << " of "
+        << changes.revisions.size() + changes.omitted
+        << " matching revisions are listed; raise --limit, or continue with --until "
+        << backup::snapshot::ToText(changes.revisions.front().at) << ".\n";
+  }
+  if (archive_end < query.until) {
     err << "The archive ends at " << backup::snapshot::ToText(archive_end) << ".\n";
   }
 }
@@ -156,16 +159,19 @@ std::string PrefixArgument(std::string_view prefix) {
 }
 
 // The narrowest prefix keeps the restore away from keys that were deleted on purpose afterwards.
-void RecommendRestore(std::ostream& err, const std::vector<FoundRevision>& found,
-                      bool has_several_folders) {
-  const auto largest = std::ranges::max_element(found, {}, &FoundRevision::deletions);
-  if (largest == found.end() || largest->deletions == 0) return;
+void RecommendRestore(std::ostream& err, const FoundChanges& found, bool has_several_folders) {
+  const std::optional<FoundRevision>& largest = found.largest_deletion;
+  if (!largest || found.skipped) return;  // a skipped segment may have a larger one
   const std::string point =
       "--revision " + std::to_string(largest->revision - 1) + " --timeline " + largest->timeline;
   err << "The largest deletion is at revision " << largest->revision
       << ". To bring its keys back and keep later writes, restore with:\n  " << point
       << " --only-missing --prefix " << PrefixArgument(largest->deleted_prefix) << "\n";
-  if (std::ranges::count_if(found, [](const auto& one) { return one.deletions > 0; }) > 1) {
+  if (found.omitted > 0) {
+    err << "It deleted " << largest->deletions << (largest->deletions == 1 ? " key" : " keys")
+        << " at " << TimeText(*largest) << ".\n";
+  }
+  if (found.deleting_revisions > 1) {
     err << "To undo several deletions, take the revision before the first, and a prefix that "
            "covers all.\n";
   }
@@ -203,7 +209,7 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   ArchiveTime end;
   for (const backup::archive::ArchiveLine& line : contents->lines) end = std::max(end, line.end());
   ExplainSearch(session.err(), *changes, *query, end);
-  RecommendRestore(session.err(), changes->revisions,
+  RecommendRestore(session.err(), *changes,
                    contents->lines.front().folder != contents->lines.back().folder);
   if (const auto& skipped = changes->skipped)
     return run.Failed(Annotate(*skipped, "the list is incomplete"));
@@ -224,7 +230,7 @@ cli::Command ChangesCommand(const std::shared_ptr<BackupFlags>& flags) {
       {"since", &own->since, "start of the range: a time, or an age such as 90m (24h)"},
       {"until", &own->until, "end of the range: a time, or an age (now)"},
       {"deletions", &own->deletions, "only deletions"},
-      {"limit", &own->limit, "maximum number of revisions (1000)"},
+      {"limit", &own->limit, "how many of the newest revisions to list (1000)"},
       {"names", &own->names, "maximum number of keys to name for each revision (10)"},
   };
   changes.details =

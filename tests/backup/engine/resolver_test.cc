@@ -205,6 +205,23 @@ TEST_F(ResolverTest, OffersTheForkOfARecoveryIfTheNextSegmentIsDamaged) {
   EXPECT_EQ(world_.RestorePoint(point).state, world_.cluster.current().StateAt(6));
 }
 
+// The search ended at --limit, and recommended undoing an earlier, intended deletion.
+TEST_F(ResolverTest, ChangesListsTheNewestRevisionsAndRecommendsFromTheWholeRange) {
+  for (const char* value : {"v", ""}) {
+    world_.cluster.Write({{"/token/1", value}, {"/token/2", value}});
+    world_.cluster.Write({{"/item/1", value}, {"/item/2", value}, {"/item/3", value}});
+    world_.cluster.Write({{"/queue/1", value}});
+  }
+  Archive(0);
+  EXPECT_THAT(Command({"changes", "ns/db", "--deletions", "--limit=1"}),
+              AllOf(HasSubstr("DELETE, /queue/1"), Not(HasSubstr("/token/")),
+                    HasSubstr("newest 1 of 3"), HasSubstr("deleted 3 keys"),
+                    HasSubstr("--revision 14 --timeline initial --only-missing --prefix /item/")));
+  SegmentFrom(5).back() ^= 1;
+  EXPECT_THAT(Command({"changes", "ns/db"}),
+              AllOf(HasSubstr("the list is incomplete"), Not(HasSubstr("--revision"))));
+}
+
 TEST_F(ResolverTest, RefusesAForkWhoseRecordWasChanged) {
   RestoreTo(6);
   Archive(2);
