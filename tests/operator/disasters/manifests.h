@@ -11,7 +11,7 @@
 
 namespace quorate::op::disasters {
 
-inline constexpr const char* kServerVersion = "0.5.0";
+inline constexpr const char* kServerVersion = "0.6.0";
 inline constexpr const char* kUser = "shop";  // and its role
 
 struct DrillOptions {
