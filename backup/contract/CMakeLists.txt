@@ -1,4 +1,4 @@
 quorate_library(backup_contract
-  SOURCES contract.cc failure.cc resolution.cc
+  SOURCES closing.cc contract.cc failure.cc position.cc resolution.cc
   USES base
   LINKS vendor::json)

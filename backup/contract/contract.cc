@@ -16,13 +16,15 @@ constexpr std::array<std::pair<const char*, std::int64_t Timeline::*>, 2> kRevis
     {"startRevision", &Timeline::start_revision},
 }};
 
-constexpr std::array<std::pair<const char*, std::string Timeline::*>, 6> kTextFields = {{
+constexpr std::array<std::pair<const char*, std::string Timeline::*>, 8> kTextFields = {{
     {"id", &Timeline::id},
     {"parent", &Timeline::parent},
     {"cause", &Timeline::cause},
     {"start", &Timeline::start},
     {"source", &Timeline::source},
     {"sourceTimeline", &Timeline::source_timeline},
+    {"sourceClusterId", &Timeline::source_cluster},
+    {"parentClusterId", &Timeline::parent_cluster},
 }};
 
 Error BadTimeline(const std::string& why) {

@@ -29,6 +29,10 @@ struct Timeline {
   std::string source{};              // location of the restored backup; empty: none
   std::string source_timeline{};     // the timeline of branch_revision; empty: unknown
   std::int64_t start_revision = 0;   // its revision before its first write; 0: unknown
+  // The cluster IDs of source_timeline and of parent, which tell one "initial" from another. They
+  // are empty before release 0.6, and parent_cluster also if the cluster had no data before.
+  std::string source_cluster{};
+  std::string parent_cluster{};
 
   bool operator==(const Timeline&) const = default;
 };

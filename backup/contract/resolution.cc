@@ -13,6 +13,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Obstacle, reason, message)
 
 std::string FormatResolution(const Resolution& resolution) {
   constexpr std::size_t kObstacleBytesMax = 1000;
+  constexpr std::size_t kReportBytesMax = 4000;
   nlohmann::json json = {{kOkField, true},
                          {"points", resolution.points},
                          {"newestRevision", resolution.newest_revision}};
@@ -23,6 +24,14 @@ std::string FormatResolution(const Resolution& resolution) {
   if (const auto& obstacle = resolution.obstacle) {
     json["obstacle"] = Obstacle{obstacle->reason, obstacle->message.substr(0, kObstacleBytesMax)};
   }
+  if (resolution.has_stopped) json["hasStopped"] = true;
+  const auto add_position = [&](nlohmann::json& object, const Position& position) {
+    object["position"] = FormatPosition(position);
+    if (!position.known() || DumpJson(json).size() > kReportBytesMax) object.erase("position");
+  };
+  add_position(json, resolution.newest);
+  for (std::size_t i = 0; i < resolution.points.size(); ++i)
+    add_position(json["points"][i], resolution.points[i].position);
   return DumpJson(json) + "\n";
 }
 
@@ -31,8 +40,13 @@ Result<Resolution> ParseResolution(std::string_view report) {
   try {
     Resolution resolution;
     json.at("points").get_to(resolution.points);
-    for (std::size_t i = 0; i < resolution.points.size(); ++i)
-      resolution.points[i].side = json.at("points").at(i).value("side", "");
+    for (std::size_t i = 0; i < resolution.points.size(); ++i) {
+      const nlohmann::json& point = json.at("points").at(i);
+      resolution.points[i].side = point.value("side", "");
+      resolution.points[i].position = ParsePosition(point.value("position", ""));
+    }
+    resolution.newest = ParsePosition(json.value("position", ""));
+    resolution.has_stopped = json.value("hasStopped", false);
     resolution.archived_at = json.value("archivedAt", "");
     json.at("newestRevision").get_to(resolution.newest_revision);
     if (json.contains("obstacle")) resolution.obstacle = json.at("obstacle").get<Obstacle>();

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/contract/position.h"
 #include "foundation/base/result.h"
 
 namespace quorate::backup_contract {
@@ -27,6 +28,8 @@ inline constexpr const char* kClusterUidsVariable = "QUORATE_CLUSTER_UIDS";
 // For the newest state of another NAMESPACE/NAME: that of the cluster that is being created. If it
 // was restored from there before, its own folders count too. Ignored before 0.5.
 inline constexpr const char* kNewClusterVariable = "QUORATE_NEW_CLUSTER";
+// For `restore`: the UID of that cluster.
+inline constexpr const char* kNewClusterUidVariable = "QUORATE_NEW_CLUSTER_UID";
 // For `restore`: "true" raises --bump-revision, so that the cluster starts a billion revisions
 // above every revision that the store knows of the source and of kTargetClusterVariable.
 inline constexpr const char* kStartAboveStoreVariable = "QUORATE_START_ABOVE_STORE";
@@ -63,6 +66,7 @@ struct RestorePoint {
   // If clusters with this name have diverged, the best point of each has that cluster's folder
   // here. The obstacle is then AmbiguousSource, and the user must choose.
   std::string side{};
+  Position position{};  // unknown before release 0.6, and if the report has no room for it
 
   bool operator==(const RestorePoint&) const = default;
 };
@@ -85,6 +89,9 @@ struct Resolution {
   std::optional<Obstacle> obstacle{};
   // When the source was last archived, if that is so recent that it may still be running.
   std::string archived_at{};
+  Position newest{};  // of the state with newest_revision
+  // The cluster with that state has closed its timeline there, or its archiver has stopped.
+  bool has_stopped = false;
 
   bool operator==(const Resolution&) const = default;
 };

@@ -1,0 +1,55 @@
+#include "backup/contract/closing.h"
+
+#include <nlohmann/json.hpp>
+
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
+
+namespace quorate::backup_contract {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HandoverReceipt, folder, time)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(HandoverState, revision, withdrawn, receipts)
+
+std::string FormatClosing(const Closing& closing) {
+  nlohmann::json json = {{kClusterIdField, closing.cluster_id},
+                         {kTimelineField, closing.timeline},
+                         {kRevisionField, closing.revision},
+                         {"time", closing.time}};
+  if (!closing.handover.empty()) json["handover"] = closing.handover;
+  if (!closing.backup.empty()) json["backup"] = closing.backup;
+  return DumpJson(json);
+}
+
+Result<Closing> ParseClosing(std::string_view json) {
+  const nlohmann::json parsed = ParseJson(json);
+  Closing closing;
+  try {
+    parsed.at(kClusterIdField).get_to(closing.cluster_id);
+    parsed.at(kTimelineField).get_to(closing.timeline);
+    parsed.at(kRevisionField).get_to(closing.revision);
+    parsed.at("time").get_to(closing.time);
+    closing.handover = parsed.value("handover", "");
+    closing.backup = parsed.value("backup", "");
+  } catch (const nlohmann::json::exception& problem) {
+    return Error{Code::kInvalidArgument, std::string("invalid closing: ") + problem.what()};
+  }
+  if (!IsTimelineId(closing.timeline) || closing.revision <= 0)
+    return Error{Code::kInvalidArgument, "invalid closing: it needs a timeline and a revision"};
+  return closing;
+}
+
+std::string FormatHandoverState(const HandoverState& state) {
+  nlohmann::json json = state;
+  json[kOkField] = true;
+  return DumpJson(json) + "\n";
+}
+
+Result<HandoverState> ParseHandoverState(std::string_view report) {
+  try {
+    return ParseJson(report).get<HandoverState>();
+  } catch (const nlohmann::json::exception& problem) {
+    return Error{Code::kInvalidArgument, std::string("invalid report: ") + problem.what()};
+  }
+}
+
+}  // namespace quorate::backup_contract
