@@ -119,6 +119,12 @@ void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap)
              "spec.bootstrap",
              "bootstrap.migrateFrom cannot be combined with restore or adopt, because the data "
              "comes from the existing cluster; remove them");
+  check.That(!bootstrap || bootstrap->handover.empty() ||
+                 (bootstrap->restore && bootstrap->restore->store_ref &&
+                  bootstrap->restore->newest == true),
+             "spec.bootstrap",
+             "bootstrap.handover requires restore with storeRef, the NAMESPACE/NAME of the source "
+             "as path, and newest; add them");
   if (!bootstrap || !bootstrap->restore) return;
   const RestoreSpec& restore = *bootstrap->restore;
   check.That(
@@ -268,6 +274,9 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
   check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",
              "bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new "
              "cluster instead");
+  check.That(is.handover.empty() || is.handover == was.handover, "spec.bootstrap",
+             "bootstrap.handover cannot be added or changed once the cluster is formed; delete "
+             "this EtcdCluster first, or move to another name");
   return check.Take();
 }
 

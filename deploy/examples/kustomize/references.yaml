@@ -31,10 +31,12 @@ nameReference:
   - {kind: EtcdCluster, group: quorate.dev, path: spec/archive/storeRef/name}
   - {kind: EtcdCluster, group: quorate.dev, path: spec/archive/copyStoreRef/name}
   - {kind: EtcdCluster, group: quorate.dev, path: spec/deletion/backupStoreRef/name}
+  - {kind: EtcdCluster, group: quorate.dev, path: spec/handover/storeRef/name}
   - {kind: EtcdFleet, group: quorate.dev, path: spec/defaults/update/backupStoreRef/name}
   - {kind: EtcdFleet, group: quorate.dev, path: spec/defaults/archive/storeRef/name}
   - {kind: EtcdFleet, group: quorate.dev, path: spec/defaults/archive/copyStoreRef/name}
   - {kind: EtcdFleet, group: quorate.dev, path: spec/defaults/deletion/backupStoreRef/name}
+  - {kind: EtcdFleet, group: quorate.dev, path: spec/defaults/handover/storeRef/name}
   - {kind: EtcdRestore, group: quorate.dev, path: spec/source/storeRef/name}
   - {kind: EtcdRestore, group: quorate.dev, path: spec/safetyBackup/storeRef/name}
   - {kind: EtcdTask, group: quorate.dev, path: spec/backup/storeRef/name}

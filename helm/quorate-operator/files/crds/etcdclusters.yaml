@@ -102,6 +102,14 @@ spec:
                 || !has(self.spec.bootstrap.migrateFrom))
               message: bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new cluster instead
             - rule: >-
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap)
+                || !has(self.spec.bootstrap.handover) || (has(oldSelf.spec.bootstrap)
+                && has(oldSelf.spec.bootstrap.handover)
+                && self.spec.bootstrap.handover == oldSelf.spec.bootstrap.handover)
+              message: >-
+                bootstrap.handover cannot be added or changed once the cluster is formed; delete this EtcdCluster first,
+                or move to another name
+            - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.server)
                 || self.spec.server != 'Etcd' || (has(self.spec.tls) && has(self.spec.tls.mode)
                 && self.spec.tls.mode == 'None') == (has(oldSelf.spec.tls) && has(oldSelf.spec.tls.mode)
@@ -1257,6 +1265,12 @@ spec:
                       message: >-
                         bootstrap.migrateFrom cannot be combined with restore or adopt, because the data comes from the
                         existing cluster; remove them
+                    - rule: >-
+                        !has(self.handover) || (has(self.restore) && has(self.restore.storeRef)
+                        && has(self.restore.newest) && self.restore.newest)
+                      message: >-
+                        bootstrap.handover requires restore with storeRef, the NAMESPACE/NAME of the source as path, and
+                        newest; add them
                   properties:
                     restore:  # cpp: unchecked
                       title: RestoreSpec
@@ -1348,6 +1362,14 @@ spec:
                       description: >-
                         While adopt is unset, reuses such PVCs if there are any, and otherwise creates the cluster as
                         usual. Unlike adopt, it does not wait for PVCs that have yet to be restored.
+                    handover:
+                      type: string
+                      description: >-
+                        Makes this cluster the target of a move. It waits until the cluster that restore names has a
+                        spec.handover with this name, and continues from that cluster's last write. If it is created
+                        again later, it gets its own newest state.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     migrateFrom:
                       title: MigrateSpec
                       type: object
@@ -1711,6 +1733,34 @@ spec:
                           description: Name of the object, in the same namespace.
                           minLength: 1
                           maxLength: 253
+                handover:
+                  title: HandoverSpec
+                  type: object
+                  description: >-
+                    Makes this cluster the source of a move. It ends its writes, takes a final backup, offers that to
+                    the cluster whose bootstrap.handover has the same name, and stops. From then on it serves again only
+                    if you remove this field and approve that.
+                  required:
+                    - name
+                    - storeRef
+                  properties:
+                    name:
+                      type: string
+                      description: A name for this move. Each move of a cluster needs a new one.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    storeRef:  # cpp: unchecked
+                      title: LocalRef
+                      type: object
+                      description: An EtcdBackupStore that the target can read and write too.
+                      required:
+                        - name
+                      properties:
+                        name:
+                          type: string
+                          description: Name of the object, in the same namespace.
+                          minLength: 1
+                          maxLength: 253
                 paused:
                   type: boolean
                   description: >-
@@ -1740,6 +1790,12 @@ spec:
                   type: string
                   description: The etcd cluster ID, in hexadecimal. It is set when the cluster is formed.
                   maxLength: 16
+                closedRevision:  # cpp: optional
+                  type: integer
+                  format: int64
+                  description: >-
+                    The revision at which writes were ended for a hibernation, a deletion or a move. Unset while the
+                    cluster accepts writes, and if its members could not be closed.
                 phase:
                   type: string
                   description: >-
@@ -1882,8 +1938,8 @@ spec:
                         description: >-
                           Restore reads a backup store, Undo goes back to the volumes from before the last restore,
                           Recover continues from one member, UndoRecovery goes back to the members that a recovery left
-                          behind, Update applies a change of the spec, and Adopt resumes on the PVCs of an earlier
-                          cluster.
+                          behind, Update applies a change of the spec, Adopt resumes on the PVCs of an earlier cluster,
+                          and Reopen lets the source of a move accept writes again.
                         enum:
                           - Restore
                           - Undo
@@ -1891,6 +1947,7 @@ spec:
                           - UndoRecovery
                           - Update
                           - Adopt
+                          - Reopen
                       description:
                         type: string
                         description: What the plan changes.
@@ -1899,6 +1956,30 @@ spec:
                         type: string
                         description: What to consider before approving it, such as newer data that cannot be read.
                         maxLength: 4096
+                      risks:
+                        type: array
+                        description: >-
+                          The causes of the warning, for programs. Set for the choices of an EtcdCluster after a loss, a
+                          re-creation or a move.
+                        maxItems: 16
+                        items:
+                          title: Risk
+                          type: string
+                          description: >-
+                            Abandoned: it has writes that an earlier fork discarded. Outdated: a cluster went on without
+                            these PVCs. FailedBefore: a restore of this source has failed. NewerCopy: another copy has,
+                            or may have, writes that this one lacks. Diverged: two clusters have continued the data.
+                            UnreadableStore: a store may have more than it can offer now. DamagedStore: the rest is
+                            damaged or gone. TwoWriters: other members may accept writes too.
+                          enum:
+                            - Abandoned
+                            - Outdated
+                            - FailedBefore
+                            - NewerCopy
+                            - Diverged
+                            - UnreadableStore
+                            - DamagedStore
+                            - TwoWriters
                       member:
                         type: string
                         description: The member that a recovery continues from.

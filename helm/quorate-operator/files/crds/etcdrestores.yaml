@@ -375,8 +375,8 @@ spec:
                         description: >-
                           Restore reads a backup store, Undo goes back to the volumes from before the last restore,
                           Recover continues from one member, UndoRecovery goes back to the members that a recovery left
-                          behind, Update applies a change of the spec, and Adopt resumes on the PVCs of an earlier
-                          cluster.
+                          behind, Update applies a change of the spec, Adopt resumes on the PVCs of an earlier cluster,
+                          and Reopen lets the source of a move accept writes again.
                         enum:
                           - Restore
                           - Undo
@@ -384,6 +384,7 @@ spec:
                           - UndoRecovery
                           - Update
                           - Adopt
+                          - Reopen
                       description:
                         type: string
                         description: What the plan changes.
@@ -392,6 +393,30 @@ spec:
                         type: string
                         description: What to consider before approving it, such as newer data that cannot be read.
                         maxLength: 4096
+                      risks:
+                        type: array
+                        description: >-
+                          The causes of the warning, for programs. Set for the choices of an EtcdCluster after a loss, a
+                          re-creation or a move.
+                        maxItems: 16
+                        items:
+                          title: Risk
+                          type: string
+                          description: >-
+                            Abandoned: it has writes that an earlier fork discarded. Outdated: a cluster went on without
+                            these PVCs. FailedBefore: a restore of this source has failed. NewerCopy: another copy has,
+                            or may have, writes that this one lacks. Diverged: two clusters have continued the data.
+                            UnreadableStore: a store may have more than it can offer now. DamagedStore: the rest is
+                            damaged or gone. TwoWriters: other members may accept writes too.
+                          enum:
+                            - Abandoned
+                            - Outdated
+                            - FailedBefore
+                            - NewerCopy
+                            - Diverged
+                            - UnreadableStore
+                            - DamagedStore
+                            - TwoWriters
                       member:
                         type: string
                         description: The member that a recovery continues from.
