@@ -2,7 +2,7 @@
 # debian13.sh: tests the storage of the build for Debian 13, whose RocksDB is newer than that of earlier releases.
 #
 # Usage: tests/release/debian13.sh faults [OPTION...]   the storage fault sweep
-#        tests/release/debian13.sh rollback             members of this build and of release 0.4.0 use each other's files
+#        tests/release/debian13.sh rollback             members of this build and of release 0.5.0 use each other's files
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -21,7 +21,7 @@ case ${1:-} in
     deploy/debian13.sh python3 -B tests/storage_faults/sweep.py "${@:2}"
     ;;
   rollback)
-    image=$(tests/peers/install-release 2a9d5df1)
+    image=$(tests/peers/install-release eda7476f)
     build_on_debian13
     deploy/debian13.sh python3 -B tests/server/app/scripts/mixed_releases.py "$image"
     ;;
