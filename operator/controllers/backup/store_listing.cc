@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
 #include "foundation/base/json_text.h"
@@ -27,6 +28,7 @@ bool IsQueryFlag(const std::string& command, const std::string& word) {
       std::to_array<std::string_view>({"--write-out=", "--prefix=", "--since=", "--until=",
                                        "--deletions=", "--limit=", "--names="});
   const auto starts = [&](std::string_view flag) { return word.starts_with(flag); };
+  if (command == backup_contract::kHandoverCommand) return starts("--write-out=");
   if (command != kChangesCommand) return std::ranges::any_of(kOfResolve, starts);
   return word == "--deletions" || std::ranges::any_of(kOfChanges, starts);
 }
@@ -40,8 +42,10 @@ Result<std::vector<std::string>> ParseQuery(const std::string& text) {
   if (!json.is_array() || json.empty() || !std::ranges::all_of(json, is_word))
     return invalid("must be a JSON array of strings");
   auto words = json.get<std::vector<std::string>>();
-  if (words[0] != backup_contract::kResolveCommand && words[0] != kChangesCommand)
-    return invalid("must start with resolve or changes");
+  if (words[0] != backup_contract::kResolveCommand && words[0] != kChangesCommand &&
+      words[0] != backup_contract::kHandoverCommand) {
+    return invalid("must start with resolve, changes or handover");
+  }
   for (const std::string& word : words) {
     if (word.starts_with('-') && !IsQueryFlag(words[0], word)) {
       return invalid("must not contain " + word + "; use the command's own flags, as --flag=value");

@@ -138,7 +138,8 @@ TEST_F(StoreCheckTest, AQueryRunsOnlyReadingCommandsWithTheirOwnFlags) {
   };
   for (const char* bad :
        {"{", "[]", "[1]", R"(["delete","a"])", R"(["resolve","--store=dir:///x"])",
-        R"(["resolve","--time"])", R"(["resolve","--prefix=/"])", R"(["changes","--"])"}) {
+        R"(["resolve","--time"])", R"(["resolve","--prefix=/"])", R"(["changes","--"])",
+        R"(["handover","default/a","x","--withdraw"])"}) {
     EXPECT_TRUE(refusal_of(bad).starts_with("1annotation quorate.dev/query must")) << bad;
     EXPECT_EQ(CommandOf("s-list"), "") << bad;
   }
