@@ -50,6 +50,13 @@ backup:
   # or snapshot file to create the cluster from, without the writes archived after it.
   restoreFrom: ""
 
+move:
+  # On the target of a move: a new name for that move. The cluster waits for the data of backup.restoreFrom, which is by
+  # default its own NAMESPACE/NAME. This implies backup.restoreNewest.
+  receive: ""
+  # On the source of a move: the same name. The cluster ends its writes, hands its data over, and stops.
+  handOver: ""
+
 # Any other fields of the EtcdCluster's spec. They take precedence over the values above, and null unsets one.
 spec: {}
 # Additional labels of all objects of the release.

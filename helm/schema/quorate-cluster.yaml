@@ -44,6 +44,11 @@ properties:
       archive: {type: boolean}
       restoreNewest: {type: boolean}
       restoreFrom: {type: string}
+  move:
+    type: object
+    properties:
+      receive: {type: string, pattern: "^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)?$"}
+      handOver: {type: string, pattern: "^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)?$"}
   spec: {crd: etcdclusters}
   commonLabels: {type: object, additionalProperties: {type: string}}
   commonAnnotations: {type: object, additionalProperties: {type: string}}

@@ -75,8 +75,15 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
   expect "the newest state" '["db/orders",true]' "$(source_with backup.restoreNewest=true)"
   expect "that of another cluster" '["a/b",true]' "$(source_with backup.restoreNewest=true,backup.restoreFrom=a/b)"
   expect "a backup alone" '["a/b/latest",null]' "$(source_with backup.restoreFrom=a/b/latest)"
+  expect "a move to the same namespace of another Kubernetes" '["db/orders",true]' "$(source_with move.receive=x)"
+  expect "a cluster that has moved here, and moves on" '["there","a/b",{"name":"back","storeRef":{"name":"s"}}]' \
+    "$(render orders "$CHART" --set backup.existingStore=s,backup.restoreFrom=a/b,move.receive=there,move.handOver=back |
+      query 'select(.kind == "EtcdCluster").spec | [.bootstrap.handover, .bootstrap.restore.path, .handover]')"
 
   rejects 'need backup.store' --set backup.restoreNewest=true
+  rejects 'need backup.store' --set move.handOver=x
+  rejects 'a new name' --set backup.existingStore=s,move.handOver=x,move.receive=x
+  rejects receive --set backup.existingStore=s,move.receive=Not_A_Name
   rejects replicaCount --set replicaCount=3
   rejects 'root is reserved' --set users.root.root=true
   rejects schedule --set backup.schedule=nightly

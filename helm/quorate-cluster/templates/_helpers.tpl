@@ -82,11 +82,20 @@ annotations:
 {{- with $values.resources }}{{ $_ := set $spec "resources" . }}{{ end }}
 {{- with $values.tls }}{{ $_ := set $spec "tls" . }}{{ end }}
 {{- if $values.backup.archive }}{{ $_ := set $spec "archive" (dict "storeRef" (dict "name" $store)) }}{{ end }}
-{{- if or $values.backup.restoreNewest $values.backup.restoreFrom }}
+{{- if and (or $values.move.receive $values.move.handOver) (not $store) }}
+{{- fail "move.receive and move.handOver need backup.store or backup.existingStore" }}
+{{- end }}
+{{- with $values.move.handOver }}
+{{- if eq . (default "" $values.move.receive) }}{{ fail "move.handOver repeats move.receive; each move needs a new name" }}{{ end }}
+{{- $_ := set $spec "handover" (dict "name" . "storeRef" (dict "name" $store)) }}
+{{- end }}
+{{- $newest := or $values.backup.restoreNewest $values.move.receive }}
+{{- if or $newest $values.backup.restoreFrom }}
 {{- $folder := printf "%s/%s" .Release.Namespace (include "quorate-cluster.name" .) }}
 {{- $restore := dict "storeRef" (dict "name" $store) "path" (default $folder $values.backup.restoreFrom) }}
-{{- if $values.backup.restoreNewest }}{{ $_ := set $restore "newest" true }}{{ end }}
+{{- if $newest }}{{ $_ := set $restore "newest" true }}{{ end }}
 {{- $_ := set $spec "bootstrap" (dict "restore" $restore) }}
+{{- with $values.move.receive }}{{ $_ := set $spec.bootstrap "handover" . }}{{ end }}
 {{- end }}
 {{- /* Which data a migration or the restore of one backup should use, only the user can say. */}}
 {{- $bootstrap := mergeOverwrite (default dict $spec.bootstrap | deepCopy) (default dict $values.spec.bootstrap) }}

@@ -4,7 +4,7 @@
 {{- include "quorate-cluster.convert" $root }}
 {{- /* Helm drops a section that the user left empty, together with its defaults. */}}
 {{- $defaults := dict "storage" (dict "size" "8Gi") "auth" (dict "enabled" false) }}
-{{- range list "global" "storage" "auth" "backup" "spec" "commonLabels" "test" }}
+{{- range list "global" "storage" "auth" "backup" "move" "spec" "commonLabels" "test" }}
   {{- if not (hasKey $root.value .) }}{{ $_ := set $root.value . (get $defaults . | default dict) }}{{ end }}
 {{- end }}
 {{- /* With --reuse-values they stay lost when the section is filled later. Only the defaults have both store keys. */}}
