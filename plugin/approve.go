@@ -214,11 +214,11 @@ func (a approval) choose(id string, yes bool, namespace string) (choice, error) 
 		return *named, nil
 	case id != "":
 		return choice{}, fmt.Errorf("%s has no choice %s; an ID changes when its plan does", a.reference(), id)
-	case slices.ContainsFunc(a.choices, func(one choice) bool { return one.Side != "" }):
+	case slices.ContainsFunc(a.choices, func(one choice) bool { return one.Side != "" && one.Action != "Reopen" }):
 		return choice{}, fmt.Errorf("several clusters have writes of their own, so there is no default; run: %s --choice ID", a.command(namespace))
 	case first.isOffer():
 		return choice{}, fmt.Errorf("nothing of %s is waiting for approval; for %s, run: %s", a.clusterName, first.subject(), command)
-	case yes && first.Warning != "":
+	case yes && (first.Warning != "" || len(first.Risks) > 0):
 		return choice{}, fmt.Errorf("the first choice has a warning; to approve it anyway: %s --yes", command)
 	}
 	return first, nil
@@ -284,13 +284,19 @@ func (a approval) progressOf(chosen choice, c *cluster) progress {
 				clusterProgress(c), a.command(c.Metadata.Namespace))}
 		}
 	}
-	// These two start from a cluster that is Ready.
+	// The source may not hand over before the user resumes the move. A choice with a revision has its data already.
+	if chosen.Action == "Restore" && chosen.Revision == 0 && c.awaitsHandover() {
+		return progress{text: "The cluster is " + describeMove(c) + ". If kubectl quorate move has stopped, run it again.", done: true}
+	}
+	// These can start from a cluster that is Ready.
 	current := readiness(c)
 	switch chosen.Action {
 	case "Update":
 		current.text = clusterProgress(c)
 		current.done = current.done && status.Update.AwaitedApproval == "" &&
 			(status.Operation == nil || status.Operation.Type != "Update")
+	case "Reopen":
+		current.done = (current.done || c.Spec.Replicas == 0) && !c.isHandingOver()
 	case "UndoRecovery":
 		current.done = current.done && c.Metadata.Annotations[a.annotation] != chosen.ID
 	}

@@ -29,6 +29,10 @@ func (c choice) loss(now time.Time) string {
 	switch {
 	case c.Action == "Update":
 		return ""
+	case c.Action == "Reopen" && len(c.Risks) == 0:
+		return "no known write"
+	case c.Action == "Reopen":
+		return "any writes on the target of the move"
 	case !c.Time.IsZero():
 		since = "writes after " + formatTime(c.Time, now)
 	case c.Revision != 0:
@@ -52,6 +56,8 @@ func (c choice) subject() string {
 		return "a quorum recovery"
 	case "UndoRecovery":
 		return "an undo of the last recovery"
+	case "Reopen":
+		return "a reopening"
 	case "Update":
 		return "a rolling update"
 	}

@@ -25,6 +25,8 @@ func quorateResource(plural string) resource {
 	return resource{prefix: "/apis/" + apiVersion, plural: plural}
 }
 
+func coreResource(plural string) resource { return resource{prefix: "/api/v1", plural: plural} }
+
 var (
 	clusters   = quorateResource("etcdclusters")
 	backups    = quorateResource("etcdbackups")
@@ -34,9 +36,9 @@ var (
 	tasks      = quorateResource("etcdtasks")
 	users      = quorateResource("etcdusers")
 	roles      = quorateResource("etcdroles")
-	pods       = resource{prefix: "/api/v1", plural: "pods"}
-	secrets    = resource{prefix: "/api/v1", plural: "secrets"}
-	events     = resource{prefix: "/api/v1", plural: "events"}
+	pods       = coreResource("pods")
+	secrets    = coreResource("secrets")
+	events     = coreResource("events")
 	namespaces = resource{prefix: "/api/v1", plural: "namespaces", clusterScoped: true}
 )
 
@@ -107,6 +109,15 @@ func get[T any](ctx context.Context, c *client, r resource, name string) (*T, er
 	return object, err
 }
 
+// find returns nil if the object does not exist.
+func find[T any](ctx context.Context, c *client, r resource, name string) (*T, error) {
+	object, err := get[T](ctx, c, r, name)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	return object, err
+}
+
 // list returns the objects that match the label selector.
 func list[T any](ctx context.Context, c *client, r resource, selector string) ([]T, error) {
 	page, err := decode[struct{ Items []T }](ctx, c.request("GET", r).Param("labelSelector", selector))
@@ -128,7 +139,7 @@ func (c *client) create(ctx context.Context, r resource, manifest map[string]any
 
 // checkCreate returns the error that create would return, or else the spec with its defaults.
 func (c *client) checkCreate(ctx context.Context, r resource, manifest map[string]any) (map[string]any, error) {
-	accepted, err := post[struct{ Spec map[string]any }](ctx, c.request("POST", r).Param("dryRun", "All"), manifest)
+	accepted, err := post[struct{ Spec map[string]any }](ctx, dryRun.of(c.request("POST", r)), manifest)
 	if err != nil {
 		return nil, err
 	}
@@ -152,6 +163,38 @@ func (c *client) annotate(ctx context.Context, r resource, target object, values
 	}
 	_, err = decode[object](ctx, c.request("PATCH", r).Name(target.Metadata.Name).
 		SetHeader("Content-Type", string(types.MergePatchType)).Body(body))
+	return err
+}
+
+// writeMode says whether the API server only checks a write.
+type writeMode bool
+
+const forReal, dryRun writeMode = false, true
+
+func (mode writeMode) of(request *rest.Request) *rest.Request {
+	if mode == dryRun {
+		return request.Param("dryRun", "All")
+	}
+	return request
+}
+
+// patchSpec sets fields, and removes those whose value is nil. It fails if the object has been replaced by another.
+func (c *client) patchSpec(ctx context.Context, r resource, target object, fields map[string]any, mode writeMode) error {
+	body, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": target.Metadata.UID}, "spec": fields})
+	if err != nil {
+		return err
+	}
+	return mode.of(c.request("PATCH", r)).Name(target.Metadata.Name).Param("fieldValidation", "Strict").
+		SetHeader("Content-Type", string(types.MergePatchType)).Body(body).Do(ctx).Error()
+}
+
+// delete succeeds if the object is gone already. It fails if the object has been replaced by another.
+func (c *client) delete(ctx context.Context, r resource, target object) error {
+	err := c.request("DELETE", r).Name(target.Metadata.Name).SetHeader("Content-Type", "application/json").
+		Body(fmt.Appendf(nil, `{"preconditions": {"uid": %q}}`, target.Metadata.UID)).Do(ctx).Error()
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
 	return err
 }
 

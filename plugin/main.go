@@ -41,8 +41,8 @@ func newRootCommand(s *session) *cobra.Command {
 	})
 	s.bindFlags(root)
 	root.AddCommand(statusCommand(s), approveCommand(s), updateCommand(s), backupCommand(s), backupsCommand(s),
-		changesCommand(s), restoreCommand(s), restartCommand(s), etcdctlCommand(s), topCommand(s), logsCommand(s),
-		supportBundleCommand(s))
+		changesCommand(s), restoreCommand(s), moveCommand(s), restartCommand(s), etcdctlCommand(s), topCommand(s),
+		logsCommand(s), supportBundleCommand(s))
 	hideConnectionFlags(root)
 	return root
 }

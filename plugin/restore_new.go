@@ -182,6 +182,7 @@ func setBootstrap(manifest *unstructured.Unstructured, source restoreSource) err
 		bootstrap["adopt"] = false
 	}
 	spec["bootstrap"] = bootstrap
+	delete(spec, "handover")
 	return nil
 }
 
@@ -225,6 +226,7 @@ func makeStartable(spec map[string]any) {
 		delete(spec, "replicas")
 	}
 	delete(spec, "paused")
+	delete(spec, "handover")
 	delete(spec, "bootstrap")
 }
 

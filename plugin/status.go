@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -109,6 +110,8 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 		line("Note", "the operator has not seen the current spec yet")
 	}
 	line("Status", clusterState(c))
+	line("Writes", describeWrites(c))
+	line("Move", describeMove(c))
 	line("Members", joinNonEmpty(", leader ", suffix(status.Ready, " ready"), status.Leader))
 	line("Version", suffix(status.CurrentVersion, " ("+c.Spec.Server+")"))
 	line("Endpoint", joinNonEmpty(", Secret ", status.Endpoints.Client, status.Endpoints.SecretName))
@@ -154,6 +157,31 @@ func suffix(text, end string) string {
 		return ""
 	}
 	return text + end
+}
+
+func describeWrites(c *cluster) string {
+	switch {
+	case c.Status.ClosedRevision != 0:
+		return fmt.Sprintf("closed at revision %d", c.Status.ClosedRevision)
+	case c.Spec.Config.ReadOnly || textAt(c.Status.Fleet.Defaults, "config", "readOnly") == "true":
+		return "refused, because the cluster is read-only (spec.config.readOnly)"
+	}
+	return ""
+}
+
+func describeMove(c *cluster) string {
+	position, bootstrap := c.position(), c.Spec.Bootstrap
+	switch closing := position.Closing; {
+	case closing.Handover != "" && closing.Stored:
+		return fmt.Sprintf("handed over as %s, through EtcdBackupStore %s", closing.Handover, closing.Store)
+	case c.isHandingOver():
+		return "handing over as " + cmp.Or(closing.Handover, c.Spec.Handover.Name)
+	case c.awaitsHandover():
+		return fmt.Sprintf("waiting for handover %s from %s", bootstrap.Handover, bootstrap.Restore.Path)
+	case position.Received != "":
+		return "received handover " + position.Received
+	}
+	return ""
 }
 
 func describeOperation(operation *clusterOperation, now time.Time) string {

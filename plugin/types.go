@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -47,6 +48,7 @@ type choice struct {
 	Revision                                                    int64
 	Time                                                        time.Time
 	DiscardedRevisions                                          *int64 // nil if it is unknown
+	Risks                                                       []string
 	Undoable                                                    bool
 }
 
@@ -60,9 +62,23 @@ type cluster struct {
 			StoreRef reference
 			Interval string
 		}
+		Replicas                   int
+		Paused, DeletionProtection bool
+		Config                     struct{ ReadOnly bool }
+		Handover                   struct {
+			Name     string
+			StoreRef reference
+		}
+		Bootstrap struct {
+			Handover string
+			Restore  struct {
+				Path     string
+				StoreRef reference
+			}
+		}
 	}
 	Status struct {
-		ObservedGeneration                                                int64
+		ObservedGeneration, ClosedRevision                                int64
 		ClusterID, Phase, Summary, Message, Ready, Leader, CurrentVersion string
 		Operation                                                         *clusterOperation
 		Plan                                                              struct{ Reason, WaitReason string }
@@ -71,7 +87,9 @@ type cluster struct {
 		Endpoints                                                         struct{ Client, SecretName string }
 		Certificates                                                      struct{ Expires, CAExpires time.Time }
 		Backup                                                            clusterBackups
-		Update                                                            struct{ AwaitedApproval string }
+		Update                                                            struct{ AwaitedApproval, Failed string }
+		History                                                           json.RawMessage
+		Fleet                                                             struct{ Defaults map[string]any }
 		Conditions                                                        conditions
 	}
 }
@@ -80,6 +98,33 @@ type cluster struct {
 func (c *cluster) folder() string {
 	return c.Metadata.Namespace + "/" + c.Metadata.Name + "/" + string(c.Metadata.UID)
 }
+
+// clusterPosition is the part of status.history that records a planned stop or a move.
+type clusterPosition struct {
+	Closing struct {
+		Time, Store string
+		Handover    string // once it is set, the cluster serves again only after an approval
+		Stored      bool   // the store has the closing
+	}
+	Received string // the handover with which the cluster got its data
+}
+
+func (c *cluster) position() clusterPosition {
+	var history struct{ Position clusterPosition }
+	_ = json.Unmarshal(c.Status.History, &history) // most clusters have none
+	return history.Position
+}
+
+func (c *cluster) hasFormed() bool {
+	return c.Status.ClusterID != "" || c.Metadata.Annotations["quorate.dev/cluster-id"] != "" || c.position().Received != ""
+}
+
+// isHandingOver is true for the source of a move, also after the move.
+func (c *cluster) isHandingOver() bool {
+	return c.Spec.Handover.Name != "" || c.position().Closing.Handover != ""
+}
+
+func (c *cluster) awaitsHandover() bool { return c.Spec.Bootstrap.Handover != "" && !c.hasFormed() }
 
 func (c *cluster) runsEtcd() bool { return c.Spec.Server == "Etcd" }
 
