@@ -8,6 +8,7 @@
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/history_rows.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/fields.h"
 #include "server/bolt/reader.h"
 
@@ -171,6 +172,7 @@ class InventoryComparison {
 
   Status CompareAlarms(const std::vector<std::uint64_t>& had) {
     std::set<std::uint64_t> missing(had.begin(), had.end());
+    missing.erase(kClosedAlarmMember);  // members before 0.6 list it, and a restore drops it
     TRY(ForEachRow(reader_, "alarm", [&](std::string_view alarm, std::string_view) -> Status {
       std::uint64_t member = 0;
       std::uint64_t kind = 0;

@@ -18,6 +18,7 @@
 #include "server/mvcc/revision_id.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
+#include "server/snapshot/export.h"
 
 namespace quorate::backup::offline {
 namespace {
@@ -152,7 +153,7 @@ class Rewrite {
     if (name == "authUsers") return WriteUsers();
     if (name == "lease" && changes_.later != nullptr) return WriteLeases();
     return ForEach(name, [&](std::string_view key, std::string_view value) -> Status {
-      if (name == "alarm" && IsNoSpace(key)) return {};
+      if (name == "alarm" && (IsNoSpace(key) || server::snapshot::IsClosedAlarm(key))) return {};
       if (name == "authRoles" && changes_.dropped_accounts.roles.contains(key)) return {};
       if (name == "auth" && key == "authRevision" && value.size() == 8 &&
           changes_.later != nullptr) {

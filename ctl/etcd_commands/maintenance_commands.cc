@@ -7,6 +7,7 @@
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/strings.h"
 #include "foundation/etcdclient/client.h"
 
@@ -74,6 +75,18 @@ cli::Exit AlarmDisarm(cli::Session& session, const MaintenanceFlags& flags) {
   return session.Show(output::PrintAlarms(session.style(), *response));
 }
 
+cli::Exit AlarmReopen(cli::Session& session, const MaintenanceFlags& flags) {
+  if (!flags.words.empty())
+    return cli::Exit::BadArguments("alarm reopen command accepts no arguments");
+  const auto client = session.Client();
+  if (!client.ok()) return cli::Exit::SetupFailed(client.error());
+  const auto response = (*client)->AlarmDisarm(MemberId{kClosedAlarmMember}, etcdserverpb::CORRUPT);
+  if (!response.ok()) return cli::Exit::Failed(response.error());
+  session.out() << (response->alarms().empty() ? "The cluster is not closed\n"
+                                               : "Cluster reopened\n");
+  return cli::Exit::Ok();
+}
+
 cli::Exit Version(cli::Session& session) {
   session.out() << session.program() << " version: " << QUORATE_ETCD_VERSION
                 << "\nAPI version: " << kApiVersion << "\n";
@@ -103,6 +116,15 @@ std::vector<cli::Command> MaintenanceCommands() {
                     {.name = "list", .summary = "Lists all alarms", .words = &flags->words}};
   alarm.commands[0].run = [flags](cli::Session& s) { return AlarmDisarm(s, *flags); };
   alarm.commands[1].run = [flags](cli::Session& s) { return AlarmList(s, *flags); };
+  alarm.commands.push_back(
+      {.name = "reopen",
+       .summary = "Reopens a cluster that was closed to writes for a planned stop or a move",
+       .details =
+           "The operator does this itself. Use it for members that run without the operator.\n"
+           "If the cluster has been moved, both copies accept writes afterwards.",
+       .words = &flags->words,
+       .run = [flags](cli::Session& s) { return AlarmReopen(s, *flags); },
+       .no_abbreviation = true});
 
   cli::Command move{
       .name = "move-leader",

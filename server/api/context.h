@@ -177,6 +177,7 @@ struct Context {
 
   // Whether any member has raised such an alarm.
   bool Raised(apply::AlarmKind kind) const;
+  bool IsClosedToWrites() const;
   const apply::Quota& quota() const;
 
   // The bytes of a response header. A revision of 0 is left out, as in the Cluster service.
@@ -236,6 +237,10 @@ void Context::Read(node::Consistency consistency, Done done) const {
 
 inline bool Context::Raised(apply::AlarmKind kind) const {
   return state().applier->alarms().Raised(kind);
+}
+
+inline bool Context::IsClosedToWrites() const {
+  return state().applier->alarms().closed();
 }
 
 inline const apply::Quota& Context::quota() const {

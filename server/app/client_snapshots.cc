@@ -61,12 +61,13 @@ Status ClientSnapshots::Serve(std::shared_ptr<storage::Reader> view,
                               api::SnapshotSink& receiver) const {
   const bolt::Layout layout = TRY(snapshot::Measure(*view));
   receiver.Begin(layout.bytes(), *parts_.installing);
-  return snapshot::Write(*view, layout, [&](Bytes piece) -> Status {
+  const auto send = [&](Bytes piece) -> Status {
     const bool written = receiver.Write(AsText(piece));
     if (*parts_.installing) return Installing();
     if (written) return {};
     return Error{Code::kCancelled, "the receiver is gone"};
-  });
+  };
+  return snapshot::Write(*view, layout, send, snapshot::Recipient::kClient);
 }
 
 }  // namespace quorate::server::app

@@ -1,15 +1,17 @@
 #include "server/apply/alarms.h"
 
-#include <algorithm>
 #include <string>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/closed_alarm.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::server::apply {
 namespace {
 
 using storage::Family;
+
+constexpr Alarms::Alarm kClosedAlarm{MemberId{kClosedAlarmMember}, AlarmKind::kCorrupt};
 
 std::string RowKey(const Alarms::Alarm& alarm) {
   etcdserverpb::AlarmMember row;
@@ -53,17 +55,32 @@ bool Alarms::Clear(Alarm alarm, storage::Batch& batch) {
 std::vector<Alarms::Alarm> Alarms::List(AlarmKind kind) const {
   std::vector<Alarm> list;
   for (const Alarm& alarm : alarms_) {
+    if (alarm == kClosedAlarm) continue;
     if (kind == AlarmKind::kNone || alarm.second == kind) list.push_back(alarm);
   }
   return list;
 }
 
+std::vector<std::pair<MemberId, std::string>> Alarms::ListNamed() const {
+  std::vector<std::pair<MemberId, std::string>> list;
+  for (const auto& [member, kind] : List(AlarmKind::kNone)) {
+    list.emplace_back(member,
+                      etcdserverpb::AlarmType_Name(static_cast<etcdserverpb::AlarmType>(kind)));
+  }
+  if (closed()) list.emplace_back(kClosedAlarm.first, kClosedAlarmName);
+  return list;
+}
+
 void Alarms::Refresh() {
   for (const AlarmKind kind : {AlarmKind::kNoSpace, AlarmKind::kCorrupt}) {
-    raised_[static_cast<std::size_t>(kind)] =
-        std::any_of(alarms_.begin(), alarms_.end(),
-                    [kind](const Alarm& alarm) { return alarm.second == kind; });
+    raised_[static_cast<std::size_t>(kind)] = !List(kind).empty();
   }
+  closed_ = alarms_.contains(kClosedAlarm);
+}
+
+Error ClosedToWrites() {
+  return {Code::kUnavailable,
+          "quorate: this cluster is closed to writes for a planned stop or a move"};
 }
 
 }  // namespace quorate::server::apply

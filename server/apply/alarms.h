@@ -2,12 +2,16 @@
 //
 // The list of alarms is replicated by the log and stored, so it is the same on every member.
 //
-// Thread: Raised() from any; the rest on the raft+apply loop.
+// The alarm that closes a cluster (foundation/base/closed_alarm.h) is stored like the others, but
+// only closed() and ListNamed() report it.
+//
+// Thread: Raised() and closed() from any; the rest on the raft+apply loop.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -36,12 +40,19 @@ class Alarms {
   bool Raised(AlarmKind kind) const { return raised_[static_cast<std::size_t>(kind)].load(); }
   // kNone: alarms of every kind.
   std::vector<Alarm> List(AlarmKind kind) const;
+  // Every alarm, with the name under which a member's status shows it.
+  std::vector<std::pair<MemberId, std::string>> ListNamed() const;
+  bool closed() const { return closed_.load(); }
 
  private:
   void Refresh();
 
   std::set<Alarm> alarms_;
   std::atomic<bool> raised_[3] = {};
+  std::atomic<bool> closed_ = false;
 };
+
+// The answer to a write while the cluster is closed.
+Error ClosedToWrites();
 
 }  // namespace quorate::server::apply

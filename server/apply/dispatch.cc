@@ -147,6 +147,7 @@ Status CheckAllowed(const Request& request, const State& state) {
   if (ChangesData(request.field) && state.alarms.Raised(AlarmKind::kCorrupt)) {
     return errors::Corrupt();
   }
+  if (ChangesData(request.field) && state.alarms.closed()) return ClosedToWrites();
   if (state.alarms.Raised(AlarmKind::kNoSpace) && Grows(request)) return errors::NoSpace();
   return CheckCaller(request, state);
 }

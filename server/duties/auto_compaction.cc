@@ -63,7 +63,7 @@ void AutoCompaction::Tick() {
   timer_.Set(decide_.interval(), [this] { Tick(); });
   const bool leading = context_.node->leader() == context_.identity.member;
   const auto at = decide_.Tick(clock_.Now(), context_.store->revision(), leading);
-  if (!at) return;
+  if (!at || context_.IsClosedToWrites()) return;
   log::Info("starting auto compaction", {{"revision", *at}});
   api::ProposeCompaction(
       context_, *at,

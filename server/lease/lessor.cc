@@ -150,6 +150,8 @@ Result<std::int64_t> Lessor::Renew(LeaseId id) {
 }
 
 bool Lessor::HasExpired(LeaseId id, const Lease& lease) const {
+  // A lease that TakeExpired has returned stays expired, because its revocation may still commit.
+  if (expiry_paused_ && lease.queued == lease.expiry) return false;
   return lease.expiry <= holds_.Horizon(clock_.Now()) && !renewing_.contains(id);
 }
 
@@ -200,6 +202,7 @@ std::vector<LeaseId> Lessor::List() const {
 
 std::vector<LeaseId> Lessor::TakeExpired(std::size_t count, std::chrono::nanoseconds retry) {
   std::vector<LeaseId> expired;
+  if (expiry_paused_) return expired;
   if (QUORATE_SITE("lease.expires_later")) return expired;
   const Instant now = clock_.Now();
   const Instant horizon = holds_.Horizon(now);

@@ -91,6 +91,8 @@ class Lessor final : public mvcc::LeaseBook {
   void Promote(std::chrono::nanoseconds extend);
   // This member no longer leads: leases stop running.
   void Demote();
+  // While expiry is paused, TTLs keep running, but an overdue lease stays and can be renewed.
+  void PauseExpiry(bool paused) { expiry_paused_ = paused; }
   bool primary() const { return primary_; }
 
   // Starts the lease's time anew; returns its TTL in seconds. Errors: not found, "not a primary
@@ -147,6 +149,7 @@ class Lessor final : public mvcc::LeaseBook {
 
   const Options options_;
   const io::Clock& clock_;
+  bool expiry_paused_ = false;
   bool primary_ = false;
   LeaseCounts counts_;
   std::map<LeaseId, Lease> leases_;

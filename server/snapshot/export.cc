@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <vector>
 
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/digest.h"
+#include "foundation/base/fields.h"
 #include "server/bolt/format.h"
 #include "server/mvcc/history_cursor.h"
 #include "server/snapshot/buckets.h"
@@ -77,6 +79,14 @@ Result<bolt::BucketExtent> ExtentOf(const storage::Reader& view, const BucketRow
 
 }  // namespace
 
+bool IsClosedAlarm(std::string_view key) {
+  constexpr std::int64_t kCorrupt = 2;
+  std::string closed;  // an etcdserverpb.AlarmMember
+  fields::AppendUnlessZero(closed, 1, std::int64_t{kClosedAlarmMember});
+  fields::AppendUnlessZero(closed, 2, kCorrupt);
+  return key == closed;
+}
+
 Result<bolt::Layout> Measure(const storage::Reader& view) {
   std::vector<bolt::BucketExtent> extents;
   for (const BucketRows& rows : kBuckets) extents.push_back(TRY(ExtentOf(view, rows)));
@@ -98,6 +108,9 @@ Result<bool> Exporter::Step() {
   if (rows.family == storage::Family::kMeta) TRY(PutMeta(writer_, *cursor_));
   for (std::size_t bytes = 0; cursor_->Valid(); cursor_->Next()) {
     if (bytes >= kStepBytes) return false;
+    if (rows.family == storage::Family::kAlarm && recipient_ == Recipient::kClient &&
+        IsClosedAlarm(cursor_->key()))
+      continue;
     bytes += bolt::kElementBytes + cursor_->key().size() + cursor_->value().size();
     TRY(writer_.Put(cursor_->key().substr(rows.prefix.size()), cursor_->value()));
   }
@@ -107,8 +120,9 @@ Result<bool> Exporter::Step() {
   return false;
 }
 
-Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink) {
-  Exporter exporter(view, layout, sink);
+Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink,
+             Recipient recipient) {
+  Exporter exporter(view, layout, sink, recipient);
   while (!TRY(exporter.Step())) {
   }
   return {};

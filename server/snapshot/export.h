@@ -24,13 +24,21 @@ namespace quorate::server::snapshot {
 // store's own figures would make the file much longer.
 Result<bolt::Layout> Measure(const storage::Reader& view);
 
+// A member must know that its cluster is closed (foundation/base/closed_alarm.h). A client's file
+// omits that alarm, so that etcdutl and older releases restore a cluster that accepts writes.
+enum class Recipient : std::uint8_t { kMember, kClient };
+
+// Whether this key of the alarm bucket is that alarm.
+bool IsClosedAlarm(std::string_view key);
+
 // Exporter: does what Write does, in steps, for a caller that must not block in the sink.
 //
 // Ownership: borrows the view.
 class Exporter {
  public:
-  Exporter(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink)
-      : view_(view), layout_(layout), sink_(sink), writer_(sink) {}
+  Exporter(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink,
+           Recipient recipient = Recipient::kMember)
+      : view_(view), layout_(layout), sink_(sink), recipient_(recipient), writer_(sink) {}
 
   // Gives the sink at most about a megabyte, plus one row; perhaps nothing. Returns true when the
   // file is complete. REQUIRES: no earlier step has failed or returned true.
@@ -40,13 +48,15 @@ class Exporter {
   const storage::Reader& view_;
   const bolt::Layout layout_;
   const bolt::Sink sink_;
+  const Recipient recipient_;
   bolt::Writer writer_;
   std::size_t bucket_ = 0;                   // index into kBuckets
   std::unique_ptr<storage::Cursor> cursor_;  // null: the bucket has not begun
 };
 
 // Calls sink with consecutive pieces of the file, layout.bytes() in all.
-Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink);
+Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink,
+             Recipient recipient = Recipient::kMember);
 
 // Measures and writes into a file, which is not synced. Returns the database's SHA-256 (32 raw
 // bytes); with_digest also appends it to the file, as `etcdctl snapshot save` does.

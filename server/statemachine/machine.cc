@@ -242,6 +242,7 @@ void Machine::Lead(bool leading) {
 }
 
 void Machine::Tick() {
+  lessor_.PauseExpiry(applier_->alarms().closed());
   ExpireLeases();
   const auto checkpoints = lessor_.TakeCheckpoints(kCheckpointedLeasesPerTick);
   if (!checkpoints.empty()) services_.CheckpointLeases(checkpoints);

@@ -3,6 +3,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/alarms.h"
 #include "server/apply/lease_requests.h"
 #include "server/apply/request.h"
 
@@ -18,7 +19,8 @@ void RevokeWhileLeading(node::Node& node, const auth::Tokens& tokens, LeaseId le
                         apply::MakeRequest(apply::RequestField::kLeaseRevoke,
                                            request.SerializeAsString(), id, tokens.Root()),
                         [lease](const Result<std::string>& done) {
-                          if (!done.ok() && done.error().code != Code::kNotFound) {
+                          if (!done.ok() && done.error().code != Code::kNotFound &&
+                              done.error() != apply::ClosedToWrites()) {
                             log::Warn("failed to revoke lease",
                                       {{"lease-id", ToHex(static_cast<std::uint64_t>(lease.value))},
                                        {"error", done.error().message}});

@@ -32,10 +32,8 @@ void Alarm(const Context& context, const CallPtr& call, const etcdserverpb::Alar
 }
 
 // As etcd prints its message: without the fields that are 0.
-std::string AlarmText(const apply::Alarms::Alarm& alarm) {
-  const std::uint64_t member = alarm.first.value;
-  return (member == 0 ? "" : "memberID:" + std::to_string(member) + " ") + "alarm:" +
-         etcdserverpb::AlarmType_Name(static_cast<etcdserverpb::AlarmType>(alarm.second)) + " ";
+std::string AlarmText(std::uint64_t member, const std::string& name) {
+  return (member == 0 ? "" : "memberID:" + std::to_string(member) + " ") + "alarm:" + name + " ";
 }
 
 void ReplyStatus(const State& state, const CallPtr& call) {
@@ -60,8 +58,8 @@ void ReplyStatus(const State& state, const CallPtr& call) {
   }
   if (status.leader == MemberId{}) response.add_errors(errors::NoLeader().message);
   if (const auto reason = state.fitness->verdict().unfit) response.add_errors(UnfitTag(*reason));
-  for (const auto& alarm : state.applier->alarms().List(apply::AlarmKind::kNone)) {
-    response.add_errors(AlarmText(alarm));
+  for (const auto& [member, name] : state.applier->alarms().ListNamed()) {
+    response.add_errors(AlarmText(member.value, name));
   }
   call->Reply(response.SerializeAsString());
 }

@@ -66,8 +66,13 @@ void ProposeInTurn(const Context& context, CallPtr call, budget::Client client, 
     if (call->cancelled()) return;
     context.node->Propose(
         id, std::move(request),
-        [call = std::move(call), permit = std::move(permit), memory = std::move(memory)](
-            Result<std::string> answer) { call->Answer(std::move(answer)); });
+        [&context, call = std::move(call), permit = std::move(permit),
+         memory = std::move(memory)](Result<std::string> answer) {
+          // The final backup may lack a change that the closing has overtaken.
+          if (answer.ok() && context.IsClosedToWrites() && IsAuthChangeByClient(*call))
+            return call->Fail(apply::ClosedToWrites());
+          call->Answer(std::move(answer));
+        });
   };
   if (auto reserved = pool.TryReserve(client, cost)) return propose(std::move(reserved));
   pool.Reserve(client, cost, std::move(propose), is_cancelled);
@@ -90,6 +95,8 @@ bool Gate::Admit(const Context& context, rpc::UnaryCall& call, Served served) {
   Status status = CheckCall(context, call, served, Type::kUnary);
   if (status.ok() && context.limits.read_only && served != Served::kAlways)
     status = CheckReadOnly(call);
+  if (status.ok() && IsAuthChangeByClient(call) && context.IsClosedToWrites())
+    status = apply::ClosedToWrites();
   if (status.ok()) return !TurnAway(context.fitness->verdict(), call, served);
   call.Fail(std::move(status).error());
   return false;

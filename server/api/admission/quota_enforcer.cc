@@ -182,7 +182,7 @@ void QuotaEnforcer::Tick(const State& state) {
   Refresh(state);
   std::erase_if(in_flight_, [](const auto& total) { return total.second->bytes == 0; });
   const mvcc::Store& store = *state.store;
-  if (state.limits.read_only) return;
+  if (state.limits.read_only || state.IsClosedToWrites()) return;
   // Revisions are sampled without quotas too, so that the first quota knows the history's age.
   quota::EarlyCompaction::Facts facts{
       .revision = store.revision(),

@@ -4,6 +4,7 @@
 #include <array>
 #include <string_view>
 
+#include "foundation/base/closed_alarm.h"
 #include "proto/rpc.pb.h"
 #include "server/apply/check.h"
 
@@ -51,8 +52,10 @@ bool ChangesNothing(rpc::UnaryCall& call) {
     return OnlyReads<etcdserverpb::TxnRequest>(call, &apply::IsReadOnly);
   }
   if (path == "/etcdserverpb.Maintenance/Alarm") {
-    return OnlyReads<AlarmRequest>(
-        call, [](const AlarmRequest& alarm) { return alarm.action() == AlarmRequest::GET; });
+    return OnlyReads<AlarmRequest>(call, [](const AlarmRequest& alarm) {
+      return alarm.action() == AlarmRequest::GET ||
+             (alarm.memberid() == kClosedAlarmMember && alarm.alarm() == etcdserverpb::CORRUPT);
+    });
   }
   if (path == "/etcdserverpb.Maintenance/Downgrade") {
     return OnlyReads<DowngradeRequest>(call, [](const DowngradeRequest& downgrade) {
@@ -70,6 +73,11 @@ Status CheckReadOnly(rpc::UnaryCall& call) {
   if (std::ranges::any_of(kCare, is_care) && call.metadata(kOperatorMetadata) == "true") return {};
   return Error{Code::kFailedPrecondition,
                "quorate: this cluster is read-only and rejects writes (--quorate-read-only)"};
+}
+
+bool IsAuthChangeByClient(rpc::UnaryCall& call) {
+  return call.path().starts_with("/etcdserverpb.Auth/") && !ChangesNothing(call) &&
+         call.metadata(kOperatorMetadata) != "true";
 }
 
 }  // namespace quorate::server::api

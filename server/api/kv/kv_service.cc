@@ -175,7 +175,7 @@ void DeleteRange(const Context& context, const CallPtr& call,
 // Whether the alarms that are raised refuse the transaction on every member. etcd looks at them
 // before it looks at the user.
 bool AlarmsRefuse(const Context& context, const etcdserverpb::TxnRequest& request) {
-  return context.Raised(apply::AlarmKind::kCorrupt) ||
+  return context.Raised(apply::AlarmKind::kCorrupt) || context.IsClosedToWrites() ||
          (context.Raised(apply::AlarmKind::kNoSpace) && apply::TxnCost(request) > 0);
 }
 

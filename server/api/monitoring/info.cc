@@ -25,10 +25,8 @@ constexpr std::size_t kLongPollsMax = 64;
 
 Json AlarmsOf(const State& state) {
   Json alarms = Json::array();
-  for (const auto& [member, kind] : state.applier->alarms().List(apply::AlarmKind::kNone)) {
-    alarms.push_back(
-        {{"member", ToHex(member.value)},
-         {"alarm", etcdserverpb::AlarmType_Name(static_cast<etcdserverpb::AlarmType>(kind))}});
+  for (const auto& [member, name] : state.applier->alarms().ListNamed()) {
+    alarms.push_back({{"member", ToHex(member.value)}, {"alarm", name}});
   }
   return alarms;
 }
