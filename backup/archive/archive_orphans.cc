@@ -4,6 +4,7 @@
 
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/cluster_manifests.h"
+#include "backup/snapshot/closings.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -25,6 +26,7 @@ Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const std::string
   for (const snapshot::DamageMarker& marker : TRY(snapshot::ListDamageMarkers(store, folder))) {
     if (marker.folder == folder) TRY(store.Delete(marker.key));
   }
+  TRY(snapshot::DeleteClosings(store, folder));
   TRY(DeleteManifests(store, folder));
   return deleted;
 }

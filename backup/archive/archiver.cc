@@ -249,7 +249,8 @@ Status Archiver::ReadWatch() {
     }
     const auto now = clock_.Now();
     const bool due = now >= due_.store || writer_.bytes() >= options_.segment_bytes;
-    if (!writer_.empty() && due && unfinished_ == 0) TRY(Store());
+    const bool can_store = !writer_.empty() && unfinished_ == 0;
+    if (can_store && (due || (!response && member_.PollClosed()))) TRY(Store());
     if (watch_ == nullptr) return {};
     if (now >= due_.check && !TRY(CheckCluster())) return {};
     // The arrival times of the changes that are now queued in the watch are unknown. Reopening the

@@ -1,8 +1,10 @@
 #include "backup/archive/followed_member.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
+#include "backup/snapshot/save.h"
 #include "foundation/etcdclient/key_range.h"
 
 namespace quorate::backup::archive {
@@ -28,6 +30,15 @@ Result<ClusterState> FollowedMember::ReadState() {
   }
   const auto& header = answer->header();
   return ClusterState{header.cluster_id(), header.raft_term(), header.revision(), at};
+}
+
+bool FollowedMember::PollClosed() {
+  constexpr std::chrono::seconds kPollInterval{1};
+  if (clock_.Now() < next_closed_poll_) return false;
+  const auto status = client_.StatusOf(endpoint(), OptionsWithTimeout(kPollInterval));
+  next_closed_poll_ = clock_.Now() + kPollInterval;
+  return status.ok() &&
+         std::any_of(status->errors().begin(), status->errors().end(), snapshot::IsClosedNotice);
 }
 
 // The endpoint may be a load balancer. Removing it briefly closes its connection, so that the next

@@ -35,6 +35,8 @@ class FollowedMember {
   Result<ClusterState> Choose();
   // Queries only the current endpoint, and switches to the next one if that fails.
   Result<ClusterState> ReadState();
+  // Whether the cluster is known to be closed to writes. Asks at most once a second.
+  bool PollClosed();
   // Moves on to the next endpoint.
   void NextEndpoint();
 
@@ -47,6 +49,7 @@ class FollowedMember {
   etcdclient::Client& client_;
   const io::Clock& clock_;
   std::size_t index_ = 0;
+  io::Clock::Instant next_closed_poll_{};
 };
 
 }  // namespace quorate::backup::archive

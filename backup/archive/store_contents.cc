@@ -67,10 +67,12 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   StoreContents contents;
   snapshot::BackupCollector backups;
   LineCollector lines;
+  std::vector<std::string> closings;
   bool cancelled = false;
   const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
     backups.Add(object);
     lines.Add(object);
+    if (options.with_backups && snapshot::IsClosingKey(object.key)) closings.push_back(object.key);
     if (auto timeline = snapshot::ParseTimelineKey(object.key, object.size))
       contents.timelines.push_back(*timeline);
     cancelled = options.cancelled && options.cancelled();
@@ -83,6 +85,7 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   contents.lines = SplitByTimeline(TRY(lines.Finish(store)), contents.timelines);
   for (snapshot::StoredTimeline& timeline : contents.timelines)
     TRY(snapshot::ReadRecord(store, timeline));
+  for (const std::string& key : closings) TRY(snapshot::ReadClosing(store, key, contents.closings));
   contents.damaged = snapshot::FindDamaged(store, backups.markers());
   snapshot::MarkDamaged(contents.damaged, contents.entries);
   MarkDamagedSegments(contents);

@@ -12,6 +12,7 @@
 
 #include "backup/archive/archive_catalog.h"
 #include "backup/snapshot/catalog.h"
+#include "backup/snapshot/closings.h"
 #include "backup/snapshot/timeline.h"
 
 namespace quorate::backup::archive {
@@ -20,7 +21,8 @@ struct StoreContents {
   std::vector<snapshot::Entry> entries{};  // oldest first
   std::vector<ArchiveLine> lines{};
   snapshot::Timelines timelines{};
-  std::set<std::string> damaged{};  // see snapshot::FindDamaged
+  std::set<std::string> damaged{};                  // see snapshot::FindDamaged
+  std::vector<snapshot::StoredClosing> closings{};  // also those of clusters that have reopened
   // Folders of other clusters. They count only as far as a timeline was forked from them.
   std::set<std::string> foreign{};
   std::string current{};   // the folder of the cluster that asks; empty: unknown

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 
 namespace quorate::backup::failure {
@@ -17,7 +18,7 @@ struct RetryRule {
 };
 
 // Time or a change of the store's settings may cure every other failure.
-constexpr std::array<RetryRule, 9> kRetryRules = {{
+constexpr std::array<RetryRule, 11> kRetryRules = {{
     {.reason = backup_contract::kReasonInvalidArguments,
      .backup = Retry::kNever,
      .restore = Retry::kNever},
@@ -37,6 +38,8 @@ constexpr std::array<RetryRule, 9> kRetryRules = {{
     {.reason = backup_contract::kReasonTimelineMismatch,
      .renewal = Retry::kOnce,
      .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonHandedOver, .restore = Retry::kNever},
+    {.reason = backup_contract::kReasonHandoverWithdrawn, .restore = Retry::kNever},
 }};
 
 }  // namespace

@@ -203,9 +203,11 @@ Result<std::unique_ptr<ObjectStore>> MakeAzureStore(AzureOptions options) {
   static const io::RealClock real_clock;
   const io::Clock& clock = options.clock == nullptr ? real_clock : *options.clock;
   auto dialect = TRY(MakeAzureDialect(options, clock));
-  auto http = TRY(StoreHttp::Make(
-      std::move(dialect), {.attempts = options.attempts, .stall_seconds = options.stall_seconds},
-      clock));
+  auto http = TRY(StoreHttp::Make(std::move(dialect),
+                                  {.attempts = options.attempts,
+                                   .retry_window = options.retry_window,
+                                   .stall_seconds = options.stall_seconds},
+                                  clock));
   return std::unique_ptr<ObjectStore>(
       std::make_unique<AzureStore>(std::move(options), std::move(http)));
 }

@@ -28,6 +28,7 @@ struct AzureOptions {
   TokenSource identity;   // provides bearer tokens, which are renewed before they expire
   std::uint64_t block_bytes = 16ULL * 1024 * 1024;  // a blob has at most 50000 blocks
   int attempts = 5;                                 // for each request
+  std::chrono::seconds retry_window{120};           // as in HttpOptions
   int stall_seconds = 30;            // a request fails after this long without a byte
   const io::Clock* clock = nullptr;  // borrowed; null: the machine's
 };

@@ -248,9 +248,11 @@ Result<std::unique_ptr<ObjectStore>> MakeGcsStore(GcsOptions options) {
   }
   static const io::RealClock real_clock;
   const io::Clock& clock = options.clock == nullptr ? real_clock : *options.clock;
-  auto http = TRY(StoreHttp::Make(
-      MakeGcsDialect(options, clock),
-      {.attempts = options.attempts, .stall_seconds = options.stall_seconds}, clock));
+  auto http = TRY(StoreHttp::Make(MakeGcsDialect(options, clock),
+                                  {.attempts = options.attempts,
+                                   .retry_window = options.retry_window,
+                                   .stall_seconds = options.stall_seconds},
+                                  clock));
   return std::unique_ptr<ObjectStore>(
       std::make_unique<GcsStore>(std::move(options), std::move(http)));
 }

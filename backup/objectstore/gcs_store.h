@@ -23,6 +23,7 @@ struct GcsOptions {
   TokenSource identity;  // provides bearer tokens, renewed before they expire; empty: anonymous
   std::uint64_t chunk_bytes = 16ULL * 1024 * 1024;  // a multiple of 256 KiB
   int attempts = 5;                                 // for each request
+  std::chrono::seconds retry_window{120};           // as in HttpOptions
   int stall_seconds = 30;            // a request fails after this long without a byte
   const io::Clock* clock = nullptr;  // borrowed; null: the machine's
 };

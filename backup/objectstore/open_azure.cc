@@ -62,6 +62,7 @@ Result<std::unique_ptr<ObjectStore>> OpenAzure(const StoreFlags& flags, io::Disk
     return std::string(strings::Trim(environment(name).value_or("")));
   };
   AzureOptions options;
+  SetRetries(flags, options);
   std::string address = flags.store.substr(kAzureScheme.size());
   const std::size_t account = std::min(address.find('/'), address.size());
   options.account = address.substr(0, account);

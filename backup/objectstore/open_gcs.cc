@@ -18,6 +18,7 @@ Result<std::unique_ptr<ObjectStore>> OpenGcs(const StoreFlags& flags, io::Disk& 
   const std::string address = flags.store.substr(kGcsScheme.size());
   const std::size_t slash = std::min(address.find('/'), address.size());
   GcsOptions options;
+  SetRetries(flags, options);
   options.bucket = address.substr(0, slash);
   options.prefix = address.substr(slash);
   options.endpoint = flags.gcs_endpoint;

@@ -51,6 +51,7 @@ Result<std::unique_ptr<ObjectStore>> OpenS3(const StoreFlags& flags, io::Disk& d
   const std::string address = flags.store.substr(kS3Scheme.size());
   const auto slash = address.find('/');
   S3Options options;
+  SetRetries(flags, options);
   options.bucket = address.substr(0, slash);
   if (slash != std::string::npos) options.prefix = address.substr(slash + 1);
   options.anonymous = environment(backup_contract::kS3AnonymousVariable).value_or("") == "true";

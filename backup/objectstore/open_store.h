@@ -27,7 +27,17 @@ struct StoreFlags {
   std::string azure_endpoint{};  // of the account's blob service; empty: Azure's own
   // Whether the cloud's metadata service may be asked for credentials.
   bool instance_metadata = false;
+  bool fails_fast = false;  // for a caller that keeps a cluster closed while it waits
 };
+
+// Applies fails_fast to the options of one kind of store.
+template <typename Options>
+void SetRetries(const StoreFlags& flags, Options& options) {
+  if (!flags.fails_fast) return;
+  options.attempts = 2;
+  options.stall_seconds = 10;
+  options.retry_window = std::chrono::seconds(5);
+}
 
 // Credentials are found where the provider's own tools find them (aws_settings.h, aws_identity.h,
 // google_identity.h, open_azure.h). With QUORATE_S3_ANONYMOUS=true, none are used for S3. Nothing

@@ -335,6 +335,7 @@ Result<std::unique_ptr<ObjectStore>> MakeS3Store(S3Options options) {
   const HttpOptions http_options{.ca = options.ca,
                                  .attempts = options.attempts,
                                  .pause_ms = options.pause_ms,
+                                 .retry_window = options.retry_window,
                                  .stall_seconds = options.stall_seconds,
                                  .bytes_per_second_min = options.bytes_per_second_min};
   auto http = TRY(StoreHttp::Make(std::move(dialect), http_options, clock));

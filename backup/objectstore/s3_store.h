@@ -51,6 +51,7 @@ struct S3Options {
   int attempts = 5;  // for each request
   // As in HttpOptions.
   int pause_ms = 200;
+  std::chrono::seconds retry_window{120};
   int stall_seconds = 30;
   std::uint64_t bytes_per_second_min = 16384;
   bool md5 = true;                   // false, or where OpenSSL has no MD5: SHA-256 checksums

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -59,6 +60,8 @@ struct RestoreOptions {
   std::int64_t bumped_revision_min = 0;  // a bump raises the revision at least to this one
   AccountNames dropped_accounts{};       // left out; the other users lose these roles
   DatabaseFormat format = DatabaseFormat::kEtcd;
+  // Is called when only the renaming is left. After an error, there is no member.
+  std::function<Status()> before_completion{};
 };
 
 struct Restored {

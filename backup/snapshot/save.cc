@@ -10,10 +10,12 @@
 #include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
 #include "backup/snapshot/catalog.h"
+#include "backup/snapshot/closings.h"
 #include "backup/snapshot/incomplete_backups.h"
 #include "backup/snapshot/inventory_collector.h"
 #include "backup/snapshot/timeline.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/digest.h"
 #include "foundation/etcdclient/snapshot.h"
 #include "foundation/io/real_clock.h"
@@ -32,7 +34,7 @@ constexpr std::uint64_t kUploadBufferBytesMax = std::uint64_t{16} << 20U;
 std::pair<int, std::uint64_t> Rank(const etcdserverpb::StatusResponse& status, bool from_leader) {
   const bool leads = status.leader() == status.header().member_id();
   int rank = 0;
-  if (status.errors().empty()) rank += 4;
+  if (std::all_of(status.errors().begin(), status.errors().end(), IsClosedNotice)) rank += 4;
   if (status.leader() != 0) rank += 2;
   if (leads == from_leader && !status.islearner()) rank += 1;
   return {rank, status.raftappliedindex()};
@@ -206,6 +208,10 @@ Result<offline::Completeness> SendSnapshot(etcdclient::Client& client, const std
   offline::Completeness checked = completeness.Finish();
   if (checked.defect) return IncompleteSnapshot(manifest, *checked.defect);
   if (checked.last_revision > manifest.revision) manifest.last_revision = checked.last_revision;
+  if (options.is_final &&
+      std::max(manifest.revision, manifest.last_revision) != manifest.revision) {
+    return Error{Code::kCancelled, "the cluster was reopened before its final backup was taken"};
+  }
   TRY(ahead.Finish());
   TRY(compressor.Finish());
   if (sealer.has_value()) TRY(sealer->Finish());
@@ -228,6 +234,33 @@ Status CheckSize(objectstore::ObjectStore& store, const std::string& object, std
                                     " bytes after " + std::to_string(sent) + " were stored"};
 }
 
+Status CheckBeforeClosing(objectstore::ObjectStore& store, const std::string& folder,
+                          const SaveOptions& options) {
+  if (!options.handover.empty()) {
+    const auto records = TRY(HandoverRecords::Open(store, FolderAbove(folder), options.handover));
+    TRY(records.CheckUnused());
+    TRY(records.CheckAccess());
+  }
+  TRY(ProbeWrite(store, folder));
+  if (!options.interrupted || !options.interrupted()) return {};
+  return Error{Code::kCancelled, "interrupted: nothing was stored",
+               backup_contract::kReasonClusterFailed};
+}
+
+// Returns the closed revision. The member answers once it has applied the alarm, and so every
+// write.
+Result<std::int64_t> CloseThrough(etcdclient::Client& client, const std::string& endpoint) {
+  etcdserverpb::AlarmRequest request;
+  request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
+  request.set_memberid(kClosedAlarmMember);
+  request.set_alarm(etcdserverpb::CORRUPT);
+  const auto response =
+      client.Call<etcdserverpb::AlarmResponse>(etcdclient::kAlarm, request, {.endpoint = endpoint});
+  if (response.ok()) return response->header().revision();
+  return failure::Attribute(Annotate(response.error(), "close the cluster to writes"),
+                            failure::ClusterReason);
+}
+
 Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
                        objectstore::ObjectStore& store, const SaveOptions& options,
                        const std::function<system_clock::time_point()>& read_clock,
@@ -240,6 +273,10 @@ Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
   if (!options.allow_lower_revision) {
     const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline));
     if (newest) TRY(CheckRevision(client, source.endpoint, *newest, manifest));
+  }
+  if (options.is_final) {
+    TRY(CheckBeforeClosing(store, FolderOf(manifest), options));
+    manifest.revision = TRY(CloseThrough(client, source.endpoint));
   }
   // A return to a time takes a backup that was made before. So this must not be before the
   // revision, although the members or the store may have taken long to answer.
@@ -311,6 +348,10 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
     if (!next.ok() || (next->status.leader() == 0 && source.status.leader() != 0)) return saved;
     source = *std::move(next);
   }
+}
+
+bool IsClosedNotice(const std::string& error) {
+  return error.find("alarm:" + std::string(kClosedAlarmName)) != std::string::npos;
 }
 
 Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader,

@@ -64,6 +64,9 @@ struct SaveOptions {
   // The limits of the process, which determine the compression threads and the upload's buffer.
   std::size_t cpus = 1;
   std::optional<std::uint64_t> memory_limit_bytes{};
+  // Closes the cluster to writes, once the store has accepted one. It stays closed after a failure.
+  bool is_final = false;
+  std::string handover{};  // of a final backup; its name must be unused
 };
 
 struct Saved {
@@ -76,6 +79,9 @@ struct Saved {
 Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
                    const SaveOptions& options, std::chrono::system_clock::time_point now,
                    const Watcher& watcher);
+
+// Whether an entry of StatusResponse.errors says that the cluster is closed to writes.
+bool IsClosedNotice(const std::string& error);
 
 // Chooses the member to read from: a healthy follower with the highest applied index; otherwise the
 // leader; otherwise any member that answers. from_leader: prefers the leader.

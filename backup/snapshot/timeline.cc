@@ -6,6 +6,7 @@
 
 #include "backup/contract/failure.h"
 #include "backup/snapshot/catalog.h"
+#include "backup/snapshot/closings.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/write_once.h"
 
@@ -90,7 +91,7 @@ Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::st
 
 Status CopyRecords(objectstore::ObjectStore& from, const std::string& folder,
                    objectstore::ObjectStore& to) {
-  for (const char* const name : {kTimelinesFolder, kManifestsFolder}) {
+  for (const char* const name : {kTimelinesFolder, kManifestsFolder, kClosingsFolder}) {
     const std::string prefix = PrefixOf(folder) + name + "/";
     const auto objects = TRY(from.List(prefix));
     if (objects.empty()) continue;

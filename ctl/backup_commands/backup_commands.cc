@@ -5,6 +5,7 @@
 #include "backup/archive/archive_orphans.h"
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/cluster_manifests.h"
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
 #include "backup/snapshot/archive_time.h"
@@ -12,6 +13,7 @@
 #include "backup/snapshot/cluster_lineage.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/closing_commands.h"
 #include "ctl/backup_commands/commands.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/cli/progress_line.h"
@@ -280,7 +282,13 @@ cli::Command SaveCommand(const std::shared_ptr<BackupFlags>& flags) {
       "To keep keys out of files, get them from a command:\n\n"
       "  quoratectl backup save --store s3://backups/prod --encryption-key=2027-01 \\\n"
       "      --encryption-key-command='pass show backups/{key}'";
-  save.run = [flags](cli::Session& s) { return SaveBackup(s, *flags); };
+  save.run = [flags](cli::Session& s) {
+    const BackupRun run(s, *flags);
+    flags->save.is_final = run.Variable(backup_contract::kFinalVariable) == "true";
+    flags->save.handover = run.Variable(backup_contract::kHandoverVariable);
+    flags->store.fails_fast = flags->save.is_final;
+    return SaveBackup(s, *flags);
+  };
   return save;
 }
 
@@ -356,7 +364,7 @@ cli::Command BackupCommands() {
       DeleteBackupCommand(flags),  RetainCommand(flags),      ArchiveCommand(flags),
       ResolveCommand(flags),       RangesCommand(flags),      ChangesCommand(flags),
       BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags),
-      SaveManifestsCommand(flags)};
+      SaveManifestsCommand(flags), CloseCommand(flags),       HandoverCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

@@ -1,7 +1,9 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/archive/cluster_manifests.h"
+#include "backup/contract/closing.h"
 #include "backup/contract/failure.h"
+#include "backup/restore/handover.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/output/table.h"
@@ -13,12 +15,14 @@ namespace {
 
 // The report, with the name and the manifests of the first point's cluster.
 Result<std::string> ResolutionJson(backup::objectstore::ObjectStore& store,
-                                   const backup::restore::Resolved& resolved,
+                                   const backup::restore::ResolvedNewest& answer,
                                    const backup::archive::RestoreTarget& target,
                                    const backup::archive::FindKey& find_key, bool sealed_only) {
+  const backup::restore::Resolved& resolved = answer.resolved;
   nlohmann::json json = ParseJson(backup_contract::FormatResolution(resolved.resolution));
   if (resolved.resolution.points.empty()) return DumpJson(json) + "\n";
   json["cluster"] = backup::snapshot::FolderAbove(resolved.folder);
+  if (answer.handover) json["handover"] = *answer.handover;
   json["folder"] = resolved.folder;
   auto time = backup::snapshot::ArchiveTime::max();
   if (target.given())
@@ -68,10 +72,17 @@ Result<std::string> PrintResolution(BackupRun& run, cli::Session& session, const
   options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
   options.query.uids = strings::Split(run.Variable(backup_contract::kClusterUidsVariable), ',');
   std::erase(options.query.uids, "");
-  const auto resolved = TRY(backup::restore::Resolve(*store, folder, target, options));
+  backup::restore::ResolvedNewest answer;
+  if (target.given() || !target.timeline.empty()) {
+    answer.resolved = TRY(backup::restore::Resolve(*store, folder, target, options));
+  } else {
+    answer = TRY(backup::restore::ResolveWithClosings(
+        *store, folder, run.Variable(backup_contract::kHandoverVariable), options));
+  }
+  const backup::restore::Resolved& resolved = answer.resolved;
   if (session.style().format == output::Format::kJson) {
-    session.out() << TRY(ResolutionJson(*store, resolved, target, KeysOf(session, flags),
-                                        options.keys.sealed_only()));
+    session.out() << TRY(
+        ResolutionJson(*store, answer, target, KeysOf(session, flags), options.keys.sealed_only()));
   } else {
     session.out() << ResolutionTable(resolved.resolution);
   }

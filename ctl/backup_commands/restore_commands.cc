@@ -4,12 +4,14 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/database_format.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/deleted_accounts.h"
 #include "backup/restore/restore.h"
 #include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/closing_commands.h"
 #include "ctl/backup_commands/restore_receipt.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/backup_commands/second_store.h"
@@ -204,7 +206,9 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   backup::objectstore::ObjectStore& store = *found->store;
-  const auto source = FindSource(run, session, *found, target);
+  const bool is_move = !run.Variable(backup_contract::kHandoverVariable).empty();
+  const auto source = is_move ? FindHandoverSource(run, session, *found, target, options)
+                              : FindSource(run, session, *found, target);
   if (!source.ok()) return run.Failed(source.error());
   const auto cluster = ReadTargetCluster(run, store);
   if (!cluster.ok()) return run.Failed(cluster.error());
@@ -231,7 +235,10 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
                         std::to_string(std::max(branch, result->restored.revision_bumped))},
                        {"newClusterId", ToHex(result->restored.cluster.value)},
                        {"newMemberId", ToHex(result->restored.self.value)}};
-  for (auto& field : NewerDataFields(run, *cluster, *source)) more.push_back(std::move(field));
+  // Other data under the name of a move's target is that of trial copies and earlier moves.
+  if (!is_move) {
+    for (auto& field : NewerDataFields(run, *cluster, *source)) more.push_back(std::move(field));
+  }
   if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
   return run.Done(backup::snapshot::SuccessReport(location, manifest, more));
 }

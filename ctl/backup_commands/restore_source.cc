@@ -6,6 +6,7 @@
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
 #include "backup/contract/resolution.h"
+#include "backup/restore/handover.h"
 
 namespace quorate::ctl::backup_commands {
 namespace {
@@ -52,16 +53,23 @@ Result<backup::archive::RestoreTarget> ParseRestoreTarget(const BackupRun& run,
   return target;
 }
 
+Result<backup::restore::SourceOptions> MakeSourceOptions(const BackupRun& run,
+                                                         const FoundStore& found) {
+  backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
+  options.query.timelines = TRY(run.Timelines());
+  options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
+  options.make_pool = [&](std::size_t segments) { return OpenFetchPool(found.reopen, segments); };
+  return options;
+}
+
 Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStore& found,
                           const RestoreTargetFlags& wanted) {
   const backup::archive::RestoreTarget target = TRY(ParseRestoreTarget(run, wanted));
   if (!wanted.timeline.empty() && !target.given())
     return backup::failure::BadArguments("--timeline needs --revision or --time");
   const std::string location = TRY(run.Location());
-  backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
-  options.query.timelines = TRY(run.Timelines());
-  options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
-  options.make_pool = [&](std::size_t segments) { return OpenFetchPool(found.reopen, segments); };
+  const backup::restore::SourceOptions options = TRY(MakeSourceOptions(run, found));
+  if (target.newest) TRY(backup::restore::CheckNotHandedOver(*found.store, location, options));
   Source source = TRY(backup::restore::OpenSource(*found.store, location, target, options));
   if (!source.warning.empty()) session.err() << source.warning << "\n";
   return source;

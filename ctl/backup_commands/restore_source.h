@@ -36,6 +36,9 @@ using ReportFields = std::vector<std::pair<std::string, std::string>>;
 
 Result<backup::archive::RestoreTarget> ParseRestoreTarget(const BackupRun& run,
                                                           const RestoreTargetFlags& flags);
+// The options borrow `found`.
+Result<backup::restore::SourceOptions> MakeSourceOptions(const BackupRun& run,
+                                                         const FoundStore& found);
 Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStore& found,
                           const RestoreTargetFlags& wanted);
 

@@ -12,6 +12,9 @@ add_dependencies(server_process_test quorate-server)
 quorate_test(orderly_stop APART SOURCES orderly_stop_test.cc
   USES test_members test_peers etcdclient base net storage LABELS conformance TIMEOUT 60)
 add_dependencies(orderly_stop_test quorate-server)
+quorate_test(closing_process APART SOURCES closing_process_test.cc
+  USES test_members test_peers etcdclient base backup_contract LABELS conformance TIMEOUT 120)
+add_dependencies(closing_process_test quorate-server quoratectl)
 quorate_test(tls_process APART SOURCES dual_listener_test.cc tls_process_test.cc
   USES test_members test_peers etcdclient base net storage http LABELS conformance TIMEOUT 120)
 add_dependencies(tls_process_test quorate-server quoratectl)

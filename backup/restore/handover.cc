@@ -1,0 +1,259 @@
+#include "backup/restore/handover.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "backup/contract/failure.h"
+#include "backup/restore/stop_history.h"
+#include "backup/snapshot/object_names.h"
+
+namespace quorate::backup::restore {
+namespace {
+
+// The interval adds to the pause of writes, but a target may also wait for days.
+constexpr std::chrono::milliseconds kOfferPollFast{300};
+constexpr std::chrono::milliseconds kOfferPollSlow{2000};
+constexpr auto kFastOfferPolls = std::chrono::minutes(10) / kOfferPollFast;
+
+// Route: where a target that names a handover finds its data.
+struct Route {
+  std::string folder{};
+  std::vector<std::string> uids{};
+  std::optional<snapshot::StoredClosing> offer{};  // absent: the folder's newest state
+  std::optional<Error> obstacle{};
+};
+
+bool IsClusterName(const std::string& path) {
+  return std::ranges::count(path, '/') == 1;
+}
+
+Error HandedOverBy(const Move& move) {
+  const backup_contract::Closing& closing = move.source.closing;
+  const auto& receipts = move.state.receipts;
+  return {
+      Code::kFailedPrecondition,
+      move.source.folder + " was handed over" +
+          (receipts.empty() ? "" : " to " + receipts.front().folder) + " at revision " +
+          std::to_string(closing.revision) +
+          ", so a restore could let two clusters accept writes; set spec.bootstrap.handover to " +
+          closing.handover +
+          " on the target of that move, or restore a named backup to make a copy",
+      backup_contract::kReasonHandedOver};
+}
+
+// Whether the cluster with the resolved state has stopped with this closing.
+bool EndsWith(const Resolved& resolved, const snapshot::StoredClosing& record) {
+  const backup_contract::Resolution& resolution = resolved.resolution;
+  if (resolution.points.empty() && resolution.newest_revision == 0) return true;
+  // A copy without writes of its own is contained in the closing too, but is another cluster.
+  const bool is_on_its_history =
+      backup_contract::Contains(record.position, resolution.newest) &&
+      std::ranges::count(record.position.spans, resolution.newest.spans.front().timeline,
+                         &backup_contract::Span::timeline) != 0;
+  return is_on_its_history || (record.folder == resolved.folder &&
+                               record.closing.revision >= resolution.newest_revision);
+}
+
+void ApplyClosings(const StopHistory& history, const std::string& path,
+                   const std::vector<std::string>& uids, Resolved& resolved) {
+  backup_contract::Resolution& resolution = resolved.resolution;
+  for (const snapshot::StoredClosing& record : history.closings()) {
+    const bool is_asked_for =
+        (record.folder + "/").starts_with(path + "/") &&
+        (uids.empty() || std::ranges::count(uids, snapshot::NameIn(record.folder)) != 0);
+    if (!is_asked_for && record.folder != resolved.folder) continue;
+    if (!EndsWith(resolved, record) || history.HasContinued(record)) continue;
+    resolution.newest = record.position;
+    resolution.newest_revision = record.closing.revision;
+    resolution.has_stopped |= !history.HasReopened(record);
+  }
+}
+
+// The latest move that has taken the resolved state away, or that has brought it here from `name`.
+std::optional<Move> FindBlockingMove(const StopHistory& history, const Resolved& resolved,
+                                     const std::string& name) {
+  std::set<std::string> folders = {resolved.folder};
+  for (const auto& point : resolved.resolution.points) folders.insert(point.side);
+  const auto is_resolved = [&](const std::string& folder) { return folders.contains(folder); };
+  for (const Move& move : history.StandingMoves()) {
+    if (std::ranges::any_of(history.DescendantsOf(move), is_resolved))
+      return snapshot::FolderAbove(move.source.folder) == name ? std::optional(move) : std::nullopt;
+    if (is_resolved(move.source.folder) || EndsWith(resolved, move.source) ||
+        backup_contract::Contains(move.source.position, resolved.resolution.newest))
+      return move;
+  }
+  return std::nullopt;
+}
+
+Result<ResolvedNewest> ResolveAgainst(const StopHistory& history, objectstore::ObjectStore& store,
+                                      const std::string& path, const SourceOptions& options) {
+  ResolvedNewest newest{TRY(Resolve(store, path, {}, options))};
+  ApplyClosings(history, path, options.query.uids, newest.resolved);
+  if (!IsClusterName(path)) return newest;
+  const std::string& taker = options.query.new_cluster;
+  const auto move = FindBlockingMove(history, newest.resolved, taker.empty() ? path : taker);
+  if (!move) return newest;
+  if (move->has_offer && snapshot::FolderAbove(move->source.folder) == path)
+    newest.handover = move->source.closing.handover;
+  if (!taker.empty()) {
+    newest.resolved.resolution.obstacle = {backup_contract::kReasonHandedOver,
+                                           HandedOverBy(*move).message};
+  }
+  return newest;
+}
+
+Route FindRoute(const StopHistory& history, const snapshot::HandoverRecords& records,
+                snapshot::Handover handover, const std::string& taker) {
+  Route route;
+  if (handover.offer) {
+    const std::set<std::string> descendants =
+        history.DescendantsOf({*handover.offer, true, handover.state});
+    const bool has_taken = std::ranges::any_of(handover.state.receipts, [&](const auto& receipt) {
+      return snapshot::FolderAbove(receipt.folder) == taker;
+    });
+    const auto is_own = [&](const std::string& folder) {
+      return has_taken && snapshot::FolderAbove(folder) == taker &&
+             (descendants.contains(folder) ||
+              std::ranges::count(handover.state.receipts, folder,
+                                 &backup_contract::HandoverReceipt::folder) != 0);
+    };
+    for (const Move& later : history.StandingMoves()) {
+      if (!route.obstacle && is_own(later.source.folder)) route.obstacle = HandedOverBy(later);
+    }
+    for (const std::string& folder : descendants) {
+      if (is_own(folder)) route.uids.emplace_back(snapshot::NameIn(folder));
+    }
+    route.folder = route.uids.empty() ? handover.offer->folder : taker;
+    if (!route.uids.empty()) return route;
+    route.offer = handover.offer;
+    // A source that was reopened while the store was down could not record that.
+    handover.state.withdrawn |= history.HasContinued(*handover.offer);
+  }
+  if (const Status open = records.CheckOpenTo(handover, taker); !open.ok()) {
+    route.obstacle = open.error();
+  } else if (!handover.offer) {
+    route.obstacle = failure::NotFound(records.Describe() + " has not been offered yet");
+  }
+  return route;
+}
+
+SourceOptions OptionsAlong(const Route& route, SourceOptions options) {
+  options.query.new_cluster.clear();
+  options.query.timelines.clear();
+  options.query.uids = route.uids;
+  // The last UID is that of the cluster that asks, which has no folder yet.
+  if (!route.uids.empty()) options.query.uids.emplace_back("new");
+  return options;
+}
+
+// The final backup will most likely need the same key as the newest one.
+Status CheckKeyOfSource(objectstore::ObjectStore& store, const std::string& name,
+                        const codec::Keys& keys) {
+  std::optional<snapshot::Entry> newest;
+  for (const std::string& uid : TRY(store.ListFolders(name))) {
+    for (const snapshot::Entry& entry :
+         TRY(snapshot::ListOwn(store, snapshot::PrefixOf(name) + uid))) {
+      if (entry.unreadable() && entry.problem_code == Code::kPermissionDenied)
+        return snapshot::ErrorOf(entry);
+      if (entry.problem.empty() && (!newest || newest->manifest.created <= entry.manifest.created))
+        newest = entry;
+    }
+  }
+  if (!newest || !newest->manifest.encrypted()) return {};
+  const Status unlocked = snapshot::Unlock(store, keys, *newest);
+  return unlocked.ok() || failure::IsDamage(unlocked.error()) ? Status() : unlocked;
+}
+
+bool IsPending(const snapshot::Handover& handover) {
+  return !handover.offer && !handover.offer_is_damaged && !handover.state.withdrawn;
+}
+
+Result<snapshot::Handover> PollForOffer(const snapshot::HandoverRecords& records,
+                                        const HandoverRequest& request) {
+  request.log("Waiting for " + records.Describe());
+  bool was_failing = false;
+  for (std::int64_t polls = 0;
+       !request.wait(polls < kFastOfferPolls ? kOfferPollFast : kOfferPollSlow); ++polls) {
+    auto handover = records.Read();
+    if (handover.ok() ? !IsPending(*handover) : !failure::IsTransient(handover.error()))
+      return handover;
+    if (!handover.ok() && !was_failing) request.log("Still waiting: " + handover.error().message);
+    was_failing = !handover.ok();
+  }
+  return Error{Code::kCancelled, "interrupted while waiting for " + records.Describe(),
+               backup_contract::kReasonBackupNotFound};
+}
+
+}  // namespace
+
+Result<ResolvedNewest> ResolveWithClosings(objectstore::ObjectStore& store, const std::string& path,
+                                           const std::string& handover,
+                                           const SourceOptions& options) {
+  const std::string& taker = options.query.new_cluster;
+  const std::string name = IsClusterName(path) ? path : snapshot::FolderAbove(path);
+  const StopHistory history = TRY(StopHistory::Read(store, {name, taker}));
+  if (handover.empty()) return ResolveAgainst(history, store, path, options);
+  const auto records = TRY(snapshot::HandoverRecords::Open(store, path, handover));
+  const snapshot::Handover stored = TRY(records.Read());
+  const Route route = FindRoute(history, records, stored, taker);
+  ResolvedNewest newest{{}, handover};
+  backup_contract::Resolution& resolution = newest.resolved.resolution;
+  if (stored.offer) {
+    newest.resolved = TRY(Resolve(store, route.folder, {}, OptionsAlong(route, options)));
+    ApplyClosings(history, route.folder, route.uids, newest.resolved);
+  }
+  if (route.offer && !route.obstacle && !resolution.obstacle) {
+    const backup_contract::Closing& closing = route.offer->closing;
+    resolution.points = {{.location = closing.backup,
+                          .timeline = closing.timeline,
+                          .revision = closing.revision,
+                          .time = closing.time,
+                          .position = route.offer->position}};
+    resolution.archived_at.clear();
+    resolution.has_stopped = true;
+  }
+  if (route.obstacle)
+    resolution.obstacle = {failure::ReasonOf(*route.obstacle), route.obstacle->message};
+  return newest;
+}
+
+Status CheckNotHandedOver(objectstore::ObjectStore& store, const std::string& path,
+                          const SourceOptions& options) {
+  const std::string& taker = options.query.new_cluster;
+  const std::string name = snapshot::FolderContaining(path, "latest").value_or(path);
+  if (taker.empty() || !IsClusterName(name)) return {};
+  const StopHistory history = TRY(StopHistory::Read(store, {name, taker}));
+  if (history.StandingMoves().empty()) return {};
+  const ResolvedNewest newest = TRY(ResolveAgainst(history, store, name, options));
+  const auto move = FindBlockingMove(history, newest.resolved, taker);
+  return move ? HandedOverBy(*move) : Status();
+}
+
+Result<HandoverSource> AwaitHandover(objectstore::ObjectStore& store,
+                                     const HandoverRequest& request, const SourceOptions& options) {
+  const auto records =
+      TRY(snapshot::HandoverRecords::Open(store, request.source, request.handover));
+  snapshot::Handover handover = TRY(records.Read());
+  if (handover.state.receipts.empty() && !handover.state.withdrawn) TRY(records.CheckAccess());
+  if (IsPending(handover)) {
+    TRY(CheckKeyOfSource(store, request.source, options.keys));
+    handover = TRY(PollForOffer(records, request));
+  }
+  const StopHistory history = TRY(StopHistory::Read(store, {request.source}));
+  const Route route = FindRoute(history, records, handover, options.query.new_cluster);
+  if (route.obstacle) return *route.obstacle;
+  const SourceOptions along = OptionsAlong(route, options);
+  if (!route.offer)
+    return HandoverSource{TRY(OpenSource(store, route.folder, {.newest = true}, along))};
+  const backup_contract::Closing& closing = route.offer->closing;
+  Source source = TRY(OpenSource(store, closing.backup, {}, along));
+  if (std::max(source.entry.manifest.revision, source.entry.manifest.last_revision) !=
+      closing.revision) {
+    return failure::Mismatch("backup " + closing.backup + " does not end at revision " +
+                             std::to_string(closing.revision) + ", which " + records.Describe() +
+                             " offers");
+  }
+  return HandoverSource{std::move(source), true};
+}
+
+}  // namespace quorate::backup::restore
