@@ -108,6 +108,12 @@ TEST_F(RestoreTest, TheDatabaseKeepsTheHistoryAndForgetsTheOldCluster) {
                 std::to_string(std::max(a_, b_).value) + "],\"auto_leave\":false}");
 }
 
+TEST_F(RestoreTest, TheDatabaseOfAClosedClusterIsRestoredOpen) {
+  Save({{"alarm", {{"\x08\xed\x8b\x84\x06\x10\x02", ""}}}, {"key", {}}, {"meta", {}}});
+  ASSERT_EQ(Refusal(), "restored");
+  EXPECT_TRUE(ReadDatabase().at("alarm").empty());
+}
+
 TEST_F(RestoreTest, TheLogAddsEveryMember) {
   const Restored restored = *Restore();
   const auto marks = *server::wal::ValidSnapshots(disk_, "data/member/wal");

@@ -4,12 +4,15 @@
 #include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <random>
 #include <thread>
 
 #include "backup/contract/closing.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/closed_alarm.h"
 #include "foundation/etcdclient/snapshot.h"
+#include "tests/peers/faulty_proxy.h"
+#include "tests/peers/minio.h"
 #include "tests/server/app/members.h"
 #include "tests/support/root.h"
 #include "tests/support/wait.h"
@@ -169,6 +172,22 @@ TEST_F(ClosingTest, AReadOnlyClusterCanBeClosedAndReopened) {
   EXPECT_EQ(Ctl({"alarm", "reopen"}), "Cluster reopened\n");
 }
 
+TEST_F(ClosingTest, OnlyRootClosesAndReopensAndOthersCanStillLogIn) {
+  StartCluster({"--bcrypt-cost=4"});
+  Ctl({"user", "add", "root:pw"});
+  Ctl({"user", "add", "app:pw"});
+  Ctl({"auth", "enable"});
+  EXPECT_THAT(Ctl({"backup", "save", "--user=app:pw"}, {{"QUORATE_FINAL", "true"}}),
+              HasSubstr("ClusterAccessDenied"));
+  EXPECT_EQ(Ctl({"put", "k", "v", "--user=root:pw"}), "OK\n");
+  EXPECT_THAT(Ctl({"backup", "save", "--user=root:pw"}, {{"QUORATE_FINAL", "true"}}),
+              HasSubstr("Backup saved"));
+  EXPECT_EQ(Ctl({"get", "k", "--user=root:pw"}), "k\nv\n");
+  EXPECT_THAT(Ctl({"user", "delete", "app", "--user=root:pw"}), HasSubstr(kClosedText));
+  EXPECT_THAT(Ctl({"alarm", "reopen", "--user=app:pw"}), HasSubstr("permission denied"));
+  EXPECT_EQ(Ctl({"alarm", "reopen", "--user=root:pw"}), "Cluster reopened\n");
+}
+
 TEST_F(ClosingTest, AJoiningMemberGetsTheAlarmAndAClientsSnapshotDoesNot) {
   StartCluster(
       {"--snapshot-count=10", "--snapshot-catchup-entries=5", "--strict-reconfig-check=false"});
@@ -206,6 +225,41 @@ TEST_F(ClosingTest, AFinalBackupThatCannotSucceedLeavesTheClusterOpen) {
   EXPECT_THAT(Ctl({"backup", "save"}, {{"QUORATE_FINAL", "true"}, {"QUORATE_HANDOVER", "x"}}),
               HasSubstr("has been used before"));
   EXPECT_EQ(Put(*client_, "k", "v"), "");
+}
+
+// An ordinary backup retries a part of its upload for two minutes.
+TEST_F(ClosingTest, AFinalBackupProbesItsBucketAndGivesUpSoonIfTheUploadFails) {
+  ASSERT_FALSE(Part("minio").empty()) << kNoMinio;
+  MinioServer minio(Part("minio"));
+  StartCluster();
+  std::mt19937 random(1);
+  std::string value(std::size_t{1} << 20U, 0);
+  for (int i = 0; i < 20; ++i) {
+    for (char& byte : value) byte = static_cast<char>(random());
+    ASSERT_EQ(Put(*client_, "large", value), "");
+  }
+  ASSERT_TRUE(minio.AwaitReady()) << minio.Log();
+  const auto save_refusing = [&](const std::string& request) {
+    const FaultyProxy proxy(minio.endpoint(), [&](int, const std::string& head) {
+      const bool refuses = head.find(request) != std::string::npos;
+      return FaultyProxy::Fault{refuses ? FaultyProxy::Kind::kRefuse : FaultyProxy::Kind::kNone};
+    });
+    Words line = CtlLine({"backup", "save"});
+    line.insert(line.end(), {"--store=s3://backups", "--s3-endpoint=" + proxy.endpoint()});
+    return RunCommand(line, "",
+                      {{"QUORATE_FINAL", "true"},
+                       {"QUORATE_HANDOVER", "x"},
+                       {"AWS_ACCESS_KEY_ID", MinioServer::kAccessKey},
+                       {"AWS_SECRET_ACCESS_KEY", MinioServer::kSecretKey}})
+        .err;
+  };
+  EXPECT_THAT(save_refusing("PUT /"), HasSubstr("StoreUnreachable"));
+  EXPECT_EQ(Put(*client_, "k", "v"), "");
+  const auto begin = std::chrono::steady_clock::now();
+  EXPECT_THAT(save_refusing("partNumber=2"), HasSubstr("StoreUnreachable"));
+  EXPECT_LT(std::chrono::steady_clock::now() - begin, seconds(60));
+  EXPECT_THAT(Put(*client_, "k", "v"), HasSubstr(kClosedText));
+  EXPECT_EQ(save_refusing("no request"), "");
 }
 
 TEST_F(ClosingTest, AMoveCarriesEveryAcknowledgedWriteAndTheLeasesAndRoles) {
