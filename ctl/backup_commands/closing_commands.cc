@@ -108,14 +108,14 @@ cli::Command HandoverCommand(const std::shared_ptr<BackupFlags>& flags) {
 Result<Source> FindHandoverSource(BackupRun& run, cli::Session& session, const FoundStore& found,
                                   const RestoreTargetFlags& wanted,
                                   backup::offline::RestoreOptions& restore) {
-  const backup::archive::RestoreTarget target = TRY(ParseRestoreTarget(run, wanted));
+  TRY(ParseRestoreTarget(run, wanted));  // rejects flags that contradict --newest
   const backup::restore::SourceOptions options = TRY(MakeSourceOptions(run, found));
   const std::string folder =
       options.query.new_cluster + "/" + run.Variable(backup_contract::kNewClusterUidVariable);
-  if (!target.newest || !IsClusterFolder(folder)) {
-    return backup::failure::BadArguments(
-        std::string(backup_contract::kHandoverVariable) + " needs --newest, " +
-        backup_contract::kNewClusterVariable + " and " + backup_contract::kNewClusterUidVariable);
+  if (!IsClusterFolder(folder)) {
+    return backup::failure::BadArguments(std::string(backup_contract::kHandoverVariable) +
+                                         " needs " + backup_contract::kNewClusterVariable +
+                                         " and " + backup_contract::kNewClusterUidVariable);
   }
   const std::string name = TRY(run.Location());
   const backup::restore::HandoverRequest request{

@@ -12,7 +12,7 @@ namespace quorate::ctl::backup_commands {
 cli::Command CloseCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command HandoverCommand(const std::shared_ptr<BackupFlags>& flags);
 
-// FindSource for a restore that names a handover. It waits for the offer, and makes the restore
+// FindSource for `restore --newest` with a handover. It waits for the offer, and makes the restore
 // store its receipt. `restore` then borrows the session and the store.
 Result<Source> FindHandoverSource(BackupRun& run, cli::Session& session, const FoundStore& found,
                                   const RestoreTargetFlags& wanted,

@@ -206,7 +206,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   backup::objectstore::ObjectStore& store = *found->store;
-  const bool is_move = !run.Variable(backup_contract::kHandoverVariable).empty();
+  const bool is_move = target.newest && !run.Variable(backup_contract::kHandoverVariable).empty();
   const auto source = is_move ? FindHandoverSource(run, session, *found, target, options)
                               : FindSource(run, session, *found, target);
   if (!source.ok()) return run.Failed(source.error());

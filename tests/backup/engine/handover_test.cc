@@ -265,6 +265,14 @@ TEST_F(HandoverTest, OnlyTheTargetGetsTheNewestStateAfterAMove) {
   EXPECT_THAT(printed_, HasSubstr(R"("handover":"x")"));
 }
 
+TEST_F(HandoverTest, ATargetCanRestoreAnOlderBackupOfItsOwn) {
+  Site& target = Move(source_, "b");
+  const std::string older = target.backup;
+  Back(target);
+  EXPECT_THAT(Command({"restore", older, "--data-dir=/older"}, VariablesOf(NewSite("b"), "x")),
+              Succeeds());
+}
+
 TEST_F(HandoverTest, WithOneNameOnBothSidesOnlyTheLatestHandoverRestores) {
   Site& target = Move(source_, "a");
   EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
