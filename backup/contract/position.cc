@@ -4,6 +4,7 @@
 #include <charconv>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "foundation/base/strings.h"
 
@@ -15,9 +16,17 @@ constexpr std::size_t kFormattedSpansMax = 8;
 
 enum class Answer : std::uint8_t { kYes, kNo, kMaybe };
 
+// An earlier release drops the fields that it does not know, so the most complete copy counts.
 const Timeline* FindRecord(const std::vector<Timeline>& records, const std::string& id) {
-  const auto found = std::ranges::find(records, id, &Timeline::id);
-  return found == records.end() ? nullptr : &*found;
+  const auto detail = [](const Timeline& record) {
+    return std::pair(record.source_cluster.size() + record.parent_cluster.size(),
+                     record.start_revision);
+  };
+  const Timeline* found = nullptr;
+  for (const Timeline& record : records) {
+    if (record.id == id && (found == nullptr || detail(*found) < detail(record))) found = &record;
+  }
+  return found;
 }
 
 bool IsRoot(const Span& span) {
@@ -44,8 +53,10 @@ std::vector<Span> SpanAndAncestors(const std::vector<Timeline>& records, Span sp
     if (record == nullptr || record->source_timeline.empty() || record->branch_revision == 0 ||
         span.timeline == kInitialTimeline)
       break;
-    span = {TimelineKey(record->source_timeline, record->source_cluster), 0,
-            record->branch_revision};
+    // A recovery keeps the revisions of its source, so a later fork may be below its start.
+    const std::int64_t inherited =
+        spans.size() == 1 ? record->branch_revision : std::min(record->branch_revision, span.last);
+    span = {TimelineKey(record->source_timeline, record->source_cluster), 0, inherited};
   }
   return spans;
 }
@@ -146,8 +157,8 @@ std::string TimelineKey(const std::string& timeline, const std::string& cluster_
 
 Position MakePosition(const std::vector<Timeline>& records, const std::string& timeline,
                       const std::string& cluster_id, std::int64_t revision) {
-  Position position{SpanAndAncestors(records, {TimelineKey(timeline, cluster_id), 0, revision}),
-                    revision};
+  const std::string key = TimelineKey(timeline.empty() ? kInitialTimeline : timeline, cluster_id);
+  Position position{SpanAndAncestors(records, {key, 0, revision}), revision};
   position.replaced = FindReplaced(records, position.spans);
   return position;
 }
