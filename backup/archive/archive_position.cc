@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/archive/store_contents.h"
+#include "backup/contract/failure.h"
 #include "backup/snapshot/object_names.h"
 
 namespace quorate::backup::archive {
@@ -111,6 +112,24 @@ Result<std::vector<ArchiveLine>> ListLineEnds(objectstore::ObjectStore& store,
     if (!ends.empty()) lines.push_back(std::move(ends.front()));
   }
   return lines;
+}
+
+Result<EarlierArchive> FindEarlierArchive(objectstore::ObjectStore& store,
+                                          const std::string& folder, const std::string& timeline,
+                                          const ClusterState& state) {
+  EarlierArchive earlier;
+  for (const std::string& sibling : TRY(ListSiblings(store, folder))) {
+    const auto lines = ListLineEnds(store, sibling, state.cluster, state.revision);
+    if (!lines.ok() && failure::IsTransient(lines.error())) return lines.error();
+    if (!lines.ok() || lines->empty()) continue;
+    const ArchiveLine& line = lines->front();
+    if ((line.label.empty() ? backup_contract::kInitialTimeline : line.label) != timeline) continue;
+    earlier.folders.push_back(sibling);
+    if (std::pair(line.last(), line.end()) < std::pair(earlier.last, earlier.end)) continue;
+    earlier.last = line.last();
+    earlier.end = line.end();
+  }
+  return earlier;
 }
 
 ArchivePosition NewLine(std::uint64_t cluster, std::uint32_t line, const std::string& timeline,

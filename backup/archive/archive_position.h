@@ -57,6 +57,18 @@ Result<std::vector<ArchiveLine>> ListLineEnds(objectstore::ObjectStore& store,
                                               const std::string& folder, std::uint64_t cluster,
                                               std::int64_t from_revision);
 
+// EarlierArchive: what the cluster archived before it was re-created on its volumes.
+struct EarlierArchive {
+  std::vector<std::string> folders{};
+  std::int64_t last = 0;  // 0: nothing
+  snapshot::ArchiveTime end{};
+};
+
+// Looks for the cluster's timeline in the other folders of its name. Errors: transient ones.
+Result<EarlierArchive> FindEarlierArchive(objectstore::ObjectStore& store,
+                                          const std::string& folder, const std::string& timeline,
+                                          const ClusterState& state);
+
 // Returns the position of a new line whose first segment contains `revision`, which the cluster had
 // at the time `at`. A restore compares that revision with its base backup. Pure.
 ArchivePosition NewLine(std::uint64_t cluster, std::uint32_t line, const std::string& timeline,

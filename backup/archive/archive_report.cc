@@ -150,9 +150,21 @@ std::string CatalogJson(const StoreContents& contents) {
                        {"key", manifest.key},
                        {"problem", entry.problem}});
   }
+  Json restores = Json::array();
+  for (const snapshot::StoredTimeline& timeline : contents.timelines) {
+    if (contents.foreign.contains(timeline.folder) ||
+        snapshot::ForkPointOf(timeline.record).empty())
+      continue;
+    restores.push_back({{"folder", timeline.folder},
+                        {"source", timeline.record.source},
+                        {"sourceTimeline", timeline.record.source_timeline},
+                        {"branchRevision", timeline.record.branch_revision},
+                        {"time", snapshot::ToText(timeline.start)}});
+  }
   const std::vector<RecoveryRange> ranges = FindRecoveryRanges(contents);
   return PrintReport(
       {{"backups", std::move(backups)},
+       {"restores", std::move(restores)},
        {backup_contract::kRangesField, RangesOf(ranges, std::numeric_limits<std::size_t>::max())}});
 }
 

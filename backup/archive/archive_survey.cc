@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/archive/archive_trim.h"
+#include "backup/archive/inherited_history.h"
 #include "backup/archive/segment_keys.h"
 #include "backup/contract/failure.h"
 
@@ -34,7 +35,32 @@ void JoinSegments(ArchiveLine& line) {
   line.marks = std::vector<Heartbeat>();
 }
 
+void AppendContents(const StoreContents& more, StoreContents& contents) {
+  std::ranges::copy(more.entries, std::back_inserter(contents.entries));
+  std::ranges::copy(more.lines, std::back_inserter(contents.lines));
+  std::ranges::copy(more.timelines, std::back_inserter(contents.timelines));
+}
+
+// A folder that cannot be read only makes the reported ranges shorter.
+StoreContents ListEarlier(objectstore::ObjectStore& store, const std::vector<std::string>& folders,
+                          const SurveyOptions& options) {
+  const auto cancelled = [&] { return options.pool != nullptr && options.pool->stopping(); };
+  StoreContents earlier;
+  for (const std::string& folder : folders) {
+    auto contents = ReadContents(store, folder, {.cancelled = cancelled});
+    if (!contents.ok() || (options.is_usable && !ReadSegmentKeys(store, contents->lines).ok()))
+      continue;
+    for (ArchiveLine& line : contents->lines) JoinSegments(line);
+    AppendContents(*contents, earlier);
+  }
+  return earlier;
+}
+
 }  // namespace
+
+void ArchiveSurvey::SetEarlierFolders(const std::vector<std::string>& folders) {
+  if (std::exchange(earlier_folders_, folders) != folders) folder_.clear();  // Tick starts again
+}
 
 void ArchiveSurvey::Tick(const std::string& folder, bool urgent) {
   if (folder != folder_) {
@@ -62,10 +88,13 @@ void ArchiveSurvey::Start(bool whole) {
   }
   if (whole) added_.clear();
   const auto now = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
-  auto job = [whole, now, folder = folder_, options = options_,
+  auto job = [whole, now, folder = folder_, options = options_, earlier = earlier_folders_,
               known = listed_ ? listed_->entries
                               : std::vector<snapshot::Entry>()](objectstore::ObjectStore& store) {
-    return whole ? ListWhole(store, folder, now, options) : ListBackups(store, folder, known);
+    if (!whole) return ListBackups(store, folder, known);
+    Listing listing = ListWhole(store, folder, now, options);
+    listing.earlier = ListEarlier(store, earlier, options);
+    return listing;
   };
   if (options_.pool == nullptr) return Take(job(store_));
   pending_ = options_.pool->Submit(std::move(job));
@@ -120,6 +149,7 @@ void ArchiveSurvey::Take(Listing listing) {
   if (!listing.contents) return;
   if (listing.whole) {
     whole_at_ = clock_.Now() + kWholeListingInterval;
+    earlier_ = std::move(listing.earlier);
     missing_keys_.clear();
   } else if (listing.contents->timelines != listed_->timelines ||
              listing.contents->damaged != listed_->damaged) {
@@ -161,6 +191,7 @@ void ArchiveSurvey::CheckKeys() {
   if (!keys_since_) keys_since_ = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
   std::set<KeyRef> keys = KeysOf({.lines = listed_->lines});
   keys.merge(KeysOf({.lines = added_}));
+  keys.merge(KeysOf(earlier_));
   keys.insert(key_);
   for (const snapshot::Entry& entry : listed_->entries) {
     if (entry.problem.empty() && snapshot::CreatedAt(entry) <= *keys_since_) {
@@ -218,6 +249,13 @@ std::optional<StoreContents> ArchiveSurvey::View() const {
   ExcludeKeys(missing_keys_, view);
   AssignTimelines(view.entries, view.timelines);
   return view;
+}
+
+std::vector<RecoveryRange> ArchiveSurvey::RangesOf(StoreContents view) const {
+  if (earlier_.lines.empty()) return FindRecoveryRanges(view);
+  AppendContents(earlier_, view);
+  ExcludeKeys(missing_keys_, view);
+  return JoinInheritedRanges(FindRecoveryRanges(view), folder_);
 }
 
 LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::string& path,

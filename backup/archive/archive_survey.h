@@ -51,6 +51,8 @@ class ArchiveSurvey {
   // Collects a finished listing, and starts the next one if it is due. With `urgent`, a base backup
   // is expected, so backups are listed more often.
   void Tick(const std::string& folder, bool urgent);
+  // The folders from before the cluster was re-created. They are listed with its own.
+  void SetEarlierFolders(const std::vector<std::string>& folders);
   // Makes the next Tick list backups and timelines.
   void Expire() { started_at_.reset(); }
   // The archiver has stored the objects of this line.
@@ -70,6 +72,8 @@ class ArchiveSurvey {
   // The restorable content of the store; nullopt: it has not been listed yet. Consecutive segments
   // may be merged into one, for which no object exists.
   std::optional<StoreContents> View() const;
+  // The recovery ranges of a view, which may begin in an earlier folder.
+  std::vector<RecoveryRange> RangesOf(StoreContents view) const;
   // `last` is the revision up to which the archiver has stored, or skipped, the changes.
   LineCoverage CoverageOf(const StoreContents& view, const std::string& path,
                           const std::string& timeline, std::int64_t last) const;
@@ -80,6 +84,7 @@ class ArchiveSurvey {
     std::optional<StoreContents> contents{};
     bool whole = false;  // false: `contents` has no lines
     std::string log{};
+    StoreContents earlier{};
   };
 
   static Listing ListWhole(objectstore::ObjectStore& store, const std::string& folder,
@@ -95,6 +100,8 @@ class ArchiveSurvey {
   const SurveyOptions options_;
   std::string folder_;
   std::optional<StoreContents> listed_;
+  std::vector<std::string> earlier_folders_;
+  StoreContents earlier_;
   std::vector<ArchiveLine> added_;  // since the last whole listing began
   std::future<Listing> pending_;
   std::string problem_;  // of the last listing

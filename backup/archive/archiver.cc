@@ -126,8 +126,8 @@ Result<std::optional<snapshot::Entry>> Archiver::Locate(const ClusterState& stat
   return newest;
 }
 
-// A new line starts at the fork of its timeline, or else at the newest backup. Without either, it
-// starts now, because a backup may be in progress.
+// A new line starts where an earlier folder ends, at the fork of its timeline, or at the newest
+// backup. Otherwise it starts now, because a backup may be in progress.
 Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelines& timelines,
                               const std::optional<snapshot::Entry>& newest) {
   const Status described = StoreManifests(store_, folder_, options_.manifests, options_.key, Now());
@@ -153,6 +153,10 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
   ArchivePosition position = line_at(state.revision, state.at);
   if (newest && has_base)
     position = line_at(newest->manifest.revision, snapshot::CreatedAt(*newest));
+  const EarlierArchive earlier = TRY(FindEarlierArchive(store_, folder_, timeline.id, state));
+  survey_.SetEarlierFolders(earlier.folders);
+  if (resumed.next_line == 1 && earlier.last > 0 && earlier.last <= position.optional_until)
+    std::tie(start, timeline.start) = std::pair(earlier.last, earlier.end);
   if (const std::int64_t needed = position.optional_until; start > 0 && start <= needed) {
     position = line_at(start, timeline.start);
     position.optional_until = needed;
@@ -570,7 +574,7 @@ void Archiver::Report() {
   progress_.needs_base_backup.reset();
   progress_.first_revision = 0;
   if (const std::optional<StoreContents> view = survey_.View()) {
-    progress_.ranges = FindRecoveryRanges(*view);
+    progress_.ranges = survey_.RangesOf(*view);
     if (position_ && !position_->is_new) {
       const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
       const LineCoverage reach = survey_.CoverageOf(*view, LinePath(), position_->timeline, last);

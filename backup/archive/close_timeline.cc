@@ -25,9 +25,7 @@ Result<bool> HasFinalBackup(objectstore::ObjectStore& store,
   if (closing.backup.empty()) return false;
   const auto entry = snapshot::Find(store, closing.backup);
   if (!entry.ok() && entry.error().code != Code::kNotFound) return entry.error();
-  if (!entry.ok() ||
-      std::max(entry->manifest.revision, entry->manifest.last_revision) != closing.revision)
-    return false;
+  if (!entry.ok() || entry->manifest.last() != closing.revision) return false;
   const auto head = store.Head(entry->location + "/" + std::string(snapshot::kSnapshotName));
   if (!head.ok() && head.error().code != Code::kNotFound) return head.error();
   return head.ok();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "foundation/base/bytes.h"
 
@@ -62,7 +63,10 @@ bool IsSourceOf(const Origin& origin, const Fork& fork) {
 }
 
 bool CanBeParent(const StoreContents& contents, const Origin& origin, const Fork& fork) {
-  if (!fork.HasParent(origin.folder, origin.timeline) || origin.revision > fork.branch)
+  const bool continues_source =
+      origin.continues() && origin.timeline == fork.parent_timeline && IsSourceOf(origin, fork);
+  if (!(continues_source || fork.HasParent(origin.folder, origin.timeline)) ||
+      origin.revision > fork.branch)
     return false;
   if (fork.parent_line != nullptr) return origin.line == fork.parent_line;
   // After an unrecorded recovery, only the restored backup tells which history was meant.
@@ -120,7 +124,69 @@ std::optional<Origin> OriginAt(const StoreContents& contents, const Fork& fork,
   return std::nullopt;
 }
 
+std::optional<Origin> OriginAfter(const ArchiveLine& earlier, const ArchiveLine& line,
+                                  const std::vector<Origin>& origins, Usable usable) {
+  const std::int64_t last = earlier.last();
+  const Origin* parent = nullptr;
+  for (const Origin& origin : origins) {
+    // With a backup below that end, the cluster was re-created on outdated volumes.
+    if (origin.line == &line && (origin.forked() ? origin.continues() : origin.revision < last))
+      return std::nullopt;
+    if (origin.line == &earlier && origin.revision <= last &&
+        (parent == nullptr || parent->revision < origin.revision ||
+         (parent->revision == origin.revision && !origin.forked())))
+      parent = &origin;
+  }
+  if (parent == nullptr) return std::nullopt;
+  SegmentChain chain = parent->Chain(usable);
+  if (chain.last < last) return std::nullopt;
+  Origin origin = *parent;
+  origin.folder = line.folder;
+  origin.line = &line;
+  origin.revision = last;
+  origin.at = std::min(chain.until, line.begin().value_or(chain.until));
+  origin.inherited.push_back({line.timeline, std::move(chain.segments), last, last});
+  return origin;
+}
+
+// An inherited record puts its fork into the new folder too, whose line does not start there.
+void AddContinuations(const StoreContents& contents, const std::string& timeline, Usable usable,
+                      std::vector<Origin>& origins) {
+  for (bool has_added = true; std::exchange(has_added, false);) {
+    for (const ArchiveLine& line : contents.lines) {
+      if (!timeline.empty() && line.timeline != timeline) continue;
+      const ArchiveLine* const earlier = FindContinuedLine(contents.lines, line);
+      auto origin =
+          earlier == nullptr ? std::nullopt : OriginAfter(*earlier, line, origins, usable);
+      if (!origin) continue;
+      std::erase_if(origins, [&](const Origin& one) { return one.line == &line && one.forked(); });
+      origins.push_back(*std::move(origin));
+      has_added = true;
+    }
+  }
+}
+
 }  // namespace
+
+const ArchiveLine* FindContinuedLine(const std::vector<ArchiveLine>& lines,
+                                     const ArchiveLine& line) {
+  const auto age = [](const ArchiveLine& one) { return std::pair(one.begin(), one.end()); };
+  const ArchiveLine* found = nullptr;
+  for (const ArchiveLine& other : lines) {
+    if (line.line != 1 || other.folder == line.folder || other.cluster != line.cluster ||
+        other.timeline != line.timeline ||
+        snapshot::FolderAbove(other.folder) != snapshot::FolderAbove(line.folder))
+      continue;
+    const std::int64_t last = other.last();
+    const bool touches = line.segments.empty() ? line.last() == last
+                                               : line.segments.front().first == last ||
+                                                     line.segments.front().first - 1 == last;
+    if (last != 0 && touches && age(other) < age(line) &&
+        (found == nullptr || age(*found) < age(other)))
+      found = &other;
+  }
+  return found;
+}
 
 SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at,
                        Usable usable) {
@@ -193,9 +259,15 @@ std::vector<Origin> FindOrigins(const StoreContents& contents, Usable usable) {
                        entry.timeline, LineOf(contents.lines, entry), entry.manifest.revision,
                        snapshot::CreatedAt(entry)});
   }
+  AddContinuations(contents, "", usable, origins);
   for (const Fork& fork : FindForks(contents)) {
+    const auto is_continued = [&](const Origin& one) {
+      return one.line == fork.line && one.continues();
+    };
+    if (std::ranges::any_of(origins, is_continued)) continue;
     if (auto origin = OriginAt(contents, fork, origins, usable))
       origins.push_back(*std::move(origin));
+    AddContinuations(contents, fork.timeline->id, usable, origins);
   }
   std::erase_if(origins,
                 [&](const Origin& origin) { return contents.foreign.contains(origin.folder); });

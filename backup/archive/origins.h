@@ -1,7 +1,8 @@
 // Origins: the states from which a restore can replay a timeline's archive.
 //
 // An origin is a base backup, or the fork of a timeline if its parent can be restored up to there.
-// So a new timeline is restorable before it has a base backup of its own.
+// So a new timeline is restorable before it has a base backup of its own. Likewise, the archive of
+// a cluster that was re-created on its volumes starts from the end of the earlier folder's.
 //
 // Ownership: forks and origins point into the StoreContents.
 // Thread: pure functions.
@@ -50,7 +51,11 @@ struct Fork {
 // Oldest first.
 std::vector<Fork> FindForks(const StoreContents& contents);
 
-// InheritedChanges: what a restore replays of an earlier timeline.
+// The line of an earlier folder at whose end `line` starts; nullptr: none.
+const ArchiveLine* FindContinuedLine(const std::vector<ArchiveLine>& lines,
+                                     const ArchiveLine& line);
+
+// InheritedChanges: what a restore replays of an earlier timeline or folder.
 struct InheritedChanges {
   std::string timeline;
   std::vector<StoredSegment> segments;
@@ -70,6 +75,7 @@ struct Origin {
   bool is_dead_end = false;                   // its line cannot be replayed
 
   bool forked() const { return !inherited.empty(); }
+  bool continues() const { return forked() && inherited.back().timeline == timeline; }
   std::int64_t last_in_snapshot() const { return forked() ? 0 : backup->manifest.last_revision; }
   SegmentChain Chain(Usable usable = Usable::kIntact) const;
 };

@@ -18,25 +18,19 @@ bool IsOnTrace(const RecoveryRange& range, const Trace& trace) {
           (range.line == 0 || (trace.line != nullptr && range.line == trace.line->line)));
 }
 
-std::int64_t LastKept(const StoreContents& contents, const std::vector<Fork>& forks,
-                      const Trace& newest, const RecoveryRange& range) {
-  if (range.folder == newest.folder && range.timeline == newest.timeline) {
-    return IsOnTrace(range, newest) ? newest.state.revision : 0;
-  }
-  std::int64_t kept = range.last;
-  std::string descendant = newest.timeline;
-  for (auto fork = forks.end(); fork != forks.begin();) {
-    --fork;
-    if (fork->timeline->id != descendant) continue;
-    kept = std::min(kept, fork->branch);
-    if (fork->HasParent(range.folder, range.timeline)) return kept;
-    descendant = fork->parent_timeline;
-  }
-  // A cluster that was re-created on its volumes stays on its timeline, in a new folder.
-  const bool same = newest.timeline == backup_contract::kInitialTimeline
-                        ? newest.state.cluster.empty() || newest.state.cluster == range.cluster_id
-                        : newest.timeline == range.timeline;
-  return same && IsLive(contents, range.folder, range.timeline) ? range.last : 0;
+std::int64_t LastKept(const StoreContents& contents, const Trace& tip,
+                      const backup_contract::Position& position, const RecoveryRange& range) {
+  // Only the line shows a recovery that has no record.
+  if (range.folder == tip.folder && range.timeline == tip.timeline)
+    return IsOnTrace(range, tip) ? tip.state.revision : 0;
+  const bool is_relabeled = tip.timeline == backup_contract::kInitialTimeline &&
+                            MayHaveLostTimeline(contents, tip.folder, range.timeline);
+  if (range.timeline != tip.timeline && !is_relabeled)
+    return LastInherited(position, range.timeline, range.cluster_id);
+  // A cluster that was re-created on its volumes stays on its timeline, in a new folder. A damaged
+  // manifest does not tell its cluster ID.
+  if (!IsLive(contents, range.folder, range.timeline)) return 0;
+  return LastInherited(position, tip.timeline, tip.state.cluster.empty() ? "" : range.cluster_id);
 }
 
 Error WhyNotRestorable(StoreContents contents, const Trace& trace,
@@ -66,7 +60,8 @@ void OfferSides(const std::vector<Trace>& tips, NewestStates& newest) {
   auto next = newest.ends.begin();
   for (const Trace& tip : tips) {
     newest.sides.push_back(tip.folder);
-    described.push_back(tip.folder + " (revision " + std::to_string(tip.state.revision) + " at " +
+    described.push_back(tip.folder + (tip.folder == newest.original ? " (the original, " : " (") +
+                        "revision " + std::to_string(tip.state.revision) + " at " +
                         snapshot::ToText(tip.state.time) + ")");
     const auto best = std::find_if(next, newest.ends.end(), [&](const RangeEnd& end) {
       return end.range.folder == tip.folder;
@@ -96,11 +91,14 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   const Trace& first = lineage.tips.front();
   NewestStates newest{{}, first.folder, first.timeline, first.state.revision};
   newest.idle_copies = lineage.idle_copies;
-  const std::vector<Fork> forks = FindForks(contents);
-  for (const RecoveryRange& range : FindRecoveryRanges(contents)) {
-    RangeEnd& end = newest.ends.emplace_back(RangeEnd{range});
-    for (const Trace& tip : lineage.tips)
-      end.last_kept = std::max(end.last_kept, LastKept(contents, forks, tip, range));
+  newest.original = lineage.original;
+  newest.records = CompleteRecords(contents);
+  newest.position = PositionOf(newest.records, first);
+  for (const RecoveryRange& range : FindRecoveryRanges(contents)) newest.ends.push_back({range});
+  for (const Trace& tip : lineage.tips) {
+    const backup_contract::Position position = PositionOf(newest.records, tip);
+    for (RangeEnd& end : newest.ends)
+      end.last_kept = std::max(end.last_kept, LastKept(contents, tip, position, end.range));
   }
   const auto tip_of = [&](const RangeEnd& end) -> const Trace& {
     const auto own = std::ranges::find(lineage.tips, end.range.folder, &Trace::folder);
@@ -109,9 +107,11 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   const auto is_newest = [&](const RangeEnd& end) {
     return IsOnTrace(end.range, tip_of(end)) && end.range.last == tip_of(end).state.revision;
   };
+  // Of two ancestors of one state, that with the higher revision contains the other. Abandoned
+  // states have no such order, and are listed by time.
   std::ranges::stable_sort(newest.ends, std::greater(), [&](const RangeEnd& end) {
-    return std::tuple(is_newest(end), !end.abandoned(), IsOnTrace(end.range, tip_of(end)),
-                      end.range.until, end.range.last);
+    return std::tuple(is_newest(end), end.abandoned() ? 0 : end.range.last,
+                      IsOnTrace(end.range, tip_of(end)), end.range.until, end.range.last);
   });
   if (lineage.tips.size() > 1) {
     OfferSides(lineage.tips, newest);
@@ -124,6 +124,8 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
 Result<RestorePlan> PlanForEnd(StoreContents contents, const RecoveryRange& range) {
   std::erase_if(contents.entries,
                 [&](const snapshot::Entry& entry) { return entry.location != range.last_backup; });
+  for (const ArchiveLine& line : contents.lines) contents.foreign.insert(line.folder);
+  contents.foreign.erase(range.folder);
   RestorePlan plan =
       TRY(ChoosePlanFromBackup(contents, {range.last, std::nullopt, range.timeline}));
   plan.chain.last = range.last;
@@ -156,10 +158,12 @@ std::string DescribeNearest(const StoreContents& contents, const RestoreTarget& 
 std::optional<RecoveryRange> NewerThan(const RestorePoint& point, const NewestStates& newest) {
   if (newest.ends.empty()) return std::nullopt;
   const RecoveryRange& range = newest.ends.front().range;
-  const bool same_history =
-      range.timeline == point.timeline &&
-      (range.cluster_id == point.cluster_id || range.timeline != backup_contract::kInitialTimeline);
-  const bool newer = same_history ? range.last > point.revision : range.until > point.at;
+  TimelineRecords records = newest.records;
+  records.insert(records.end(), point.records.begin(), point.records.end());
+  const auto restored = MakePosition(records, point.timeline, point.cluster_id, point.revision);
+  const auto stored = MakePosition(records, range.timeline, range.cluster_id, range.last);
+  if (Contains(restored, stored)) return std::nullopt;
+  const bool newer = Contains(stored, restored) || range.until > point.at;
   return newer ? std::optional(range) : std::nullopt;
 }
 

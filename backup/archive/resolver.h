@@ -32,7 +32,10 @@ struct NewestStates {
   std::optional<Error> obstacle{};  // why the first end is not that state
   // The folders that have diverged; empty: none. The best end of each comes first.
   std::vector<std::string> sides{};
-  std::set<std::string> idle_copies{};  // as in Lineage
+  std::set<std::string> idle_copies{};  // this and the next as in Lineage
+  std::string original{};
+  TimelineRecords records{};
+  backup_contract::Position position{};  // of the newest state
 };
 
 // `now` exposes wrong clocks (snapshot/recency.h).
@@ -50,9 +53,11 @@ struct RestorePoint {
   std::string timeline;
   std::int64_t revision = 0;
   snapshot::ArchiveTime at;
+  TimelineRecords records{};  // of its source
 };
 
-// The range with the newest restorable state, if that is later than `point` and has other data.
+// The range with the newest restorable state, if that has writes that `point` lacks. A state that
+// has diverged from `point` is left out if its cluster had stopped before it.
 std::optional<RecoveryRange> NewerThan(const RestorePoint& point, const NewestStates& newest);
 
 // The highest revision of any timeline, restorable or not.

@@ -189,10 +189,13 @@ Status CheckTimeIsKnown(const History& history, snapshot::ArchiveTime time) {
       std::to_string(span->revision - 1) + " or a later one");
 }
 
-RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
+RestorePlan PlanOf(const StoreContents& contents, const History& history,
+                   const RestoreTarget& target) {
   const Origin& base = *history.base;
   RestorePlan plan{*base.backup, history.chain, base.inherited,
                    base.folder,  base.timeline, base.at};
+  plan.cluster_id = base.cluster_id;
+  plan.records = CompleteRecords(contents);
   std::vector<StoredSegment>& segments = plan.chain.segments;
   if (segments.empty()) return plan;
   // Only the backup covers this time. The archive may have higher revisions from a lost history.
@@ -228,28 +231,38 @@ bool CouldBeBase(const snapshot::Entry& entry, const Result<History>& chosen,
 }
 
 // A cluster that is re-created on its volumes records its timelines again in a new folder, so a
-// fork may be in several. The folder in which the target was written has its exact time.
-void DropRepeatedForks(std::vector<History>& histories) {
+// fork may be in several, as is the last revision before the re-creation. The folder in which the
+// target was written has its exact time.
+void DropRepeatedStates(const StoreContents& contents, const RestoreTarget& target,
+                        std::vector<History>& histories) {
   const auto rank = [](const History& history) {
     return std::tuple(!history.reaches, history.base->forked(), history.chain.until,
                       history.folder);
   };
+  const auto continues = [&](const History& history, const History& other) {
+    return history.line != nullptr && other.line != nullptr &&
+           FindContinuedLine(contents.lines, *history.line) == other.line;
+  };
   const std::vector<History> all = histories;
   std::erase_if(histories, [&](const History& history) {
-    return history.base != nullptr && history.base->forked() &&
-           std::ranges::any_of(all, [&](const History& other) {
-             return other.reaches && other.timeline == history.timeline &&
-                    other.folder != history.folder && rank(other) < rank(history);
+    return history.base != nullptr && std::ranges::any_of(all, [&](const History& other) {
+             if (!other.reaches || other.timeline != history.timeline ||
+                 other.folder == history.folder || continues(other, history))
+               return false;
+             if (continues(history, other))
+               return target.revision != 0 || target.time <= history.line->begin();
+             return history.base->forked() && !history.base->continues() &&
+                    rank(other) < rank(history);
            });
   });
 }
 
-// With `named`, the user's backup determines the history, so nothing is ambiguous.
+// With `named`, the user's backup determines the history, unless several clusters continue it.
 Result<History> ChooseHistory(const StoreContents& contents, const std::vector<Origin>& origins,
                               const RestoreTarget& target, bool named) {
   std::vector<History> histories = HistoriesOf(origins, target, Usable::kAll);
   if (!named) TRY(CheckOneName(histories));
-  DropRepeatedForks(histories);
+  DropRepeatedStates(contents, target, histories);
   const History* chosen = nullptr;
   std::set<std::string> reached_in;  // folders
   for (const History& history : histories) {
@@ -261,7 +274,7 @@ Result<History> ChooseHistory(const StoreContents& contents, const std::vector<O
     if (chosen == nullptr || IsBetterHistory(history, *chosen, target)) chosen = &history;
   }
   if (chosen == nullptr) return NoBase(contents, histories, target);
-  if (!named && reached_in.size() > 1)
+  if ((!named || chosen->base->continues()) && reached_in.size() > 1)
     return Several(reached_in, " with " + DescribeTarget(target));
   if (!chosen->reaches) return NotReached(*chosen, target);
   if (!named && target.revision != 0) TRY(CheckUnambiguous(contents, histories, *chosen, target));
@@ -302,14 +315,14 @@ Result<RestorePlan> ChoosePlan(const StoreContents& contents, const RestoreTarge
   }
   if (!chosen.ok())
     return Error{chosen.error().code, chosen.error().message + damage, chosen.error().reason};
-  RestorePlan plan = PlanOf(*chosen, target);
+  RestorePlan plan = PlanOf(contents, *chosen, target);
   plan.obstacle = ObstacleOf(plan);
   if (!plan.obstacle) return plan;
   const std::vector<Origin> intact = FindOrigins(contents);
   for (const History& history : HistoriesOf(intact, target, Usable::kIntact)) {
     if (!history.reaches || !IsOnHistory(*chosen->base, history)) continue;
     if (!target.time || CheckTimeIsKnown(history, *target.time).ok())
-      return PlanOf(history, target);
+      return PlanOf(contents, history, target);
   }
   return plan;
 }

@@ -12,6 +12,7 @@
 
 #include "backup/archive/archive_object.h"
 #include "backup/archive/origins.h"
+#include "backup/archive/store_positions.h"
 
 namespace quorate::backup::archive {
 
@@ -52,6 +53,8 @@ struct RestorePlan {
   snapshot::ArchiveTime from{};
   // Why the plan is expected to fail. A restore tries it anyway, as the cause may have been fixed.
   std::optional<Error> obstacle{};
+  std::string cluster_id{};  // of the timeline; empty: unknown
+  TimelineRecords records{};
 };
 // Chooses the newest usable origin at or before the target, and the segments that follow it. A time
 // is looked up on the timeline that was live then. Errors: kNotFound, with what is missing and what

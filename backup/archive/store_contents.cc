@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/failure.h"
 #include "backup/snapshot/object_names.h"
 #include "foundation/base/bytes.h"
 
@@ -90,6 +91,29 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   snapshot::MarkDamaged(contents.damaged, contents.entries);
   MarkDamagedSegments(contents);
   return contents;
+}
+
+std::set<std::string> FoldersOf(const StoreContents& contents) {
+  std::set<std::string> folders;
+  for (const snapshot::Entry& entry : contents.entries)
+    folders.insert(snapshot::FolderAbove(entry.location));
+  for (const ArchiveLine& line : contents.lines) folders.insert(line.folder);
+  for (const snapshot::StoredTimeline& timeline : contents.timelines)
+    folders.insert(timeline.folder);
+  return folders;
+}
+
+Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
+                                              const std::string& folder) {
+  std::vector<std::string> siblings;
+  if (std::ranges::count(folder, '/') != 2) return siblings;
+  const std::string name = snapshot::FolderAbove(folder);
+  const auto uids = store.ListFolders(name);
+  if (!uids.ok() && failure::IsTransient(uids.error())) return uids.error();
+  if (!uids.ok()) return siblings;
+  for (const std::string& uid : *uids) siblings.push_back(snapshot::PrefixOf(name) + uid);
+  std::erase(siblings, folder);
+  return siblings;
 }
 
 void MarkDamagedSegments(StoreContents& contents) {

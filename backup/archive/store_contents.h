@@ -38,6 +38,13 @@ struct ContentsOptions {
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
                                    const ContentsOptions& options = {});
 
+// The folders that have a backup, a line or a timeline. Pure.
+std::set<std::string> FoldersOf(const StoreContents& contents);
+
+// For NAMESPACE/NAME/UID, the other folders of that name, if the credentials may list them.
+Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
+                                              const std::string& folder);
+
 // Flags the segments in contents.damaged. Pure.
 void MarkDamagedSegments(StoreContents& contents);
 

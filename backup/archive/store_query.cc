@@ -4,22 +4,13 @@
 #include <iterator>
 #include <set>
 
+#include "backup/archive/inherited_history.h"
 #include "backup/archive/segment_keys.h"
 #include "backup/contract/failure.h"
 #include "backup/snapshot/object_names.h"
 
 namespace quorate::backup::archive {
 namespace {
-
-std::set<std::string> FoldersOf(const StoreContents& contents) {
-  std::set<std::string> folders;
-  for (const snapshot::Entry& entry : contents.entries)
-    folders.insert(snapshot::FolderAbove(entry.location));
-  for (const ArchiveLine& line : contents.lines) folders.insert(line.folder);
-  for (const snapshot::StoredTimeline& timeline : contents.timelines)
-    folders.insert(timeline.folder);
-  return folders;
-}
 
 bool HasRecord(const StoreContents& contents, const std::string& id) {
   return std::ranges::find(contents.timelines, id, &snapshot::StoredTimeline::id) !=
@@ -84,20 +75,29 @@ Status AddForeign(objectstore::ObjectStore& store, const std::string& folder,
   for (snapshot::StoredTimeline& timeline : more->timelines) {
     if (added.contains(timeline.folder)) contents.timelines.push_back(std::move(timeline));
   }
+  std::ranges::move(more->closings, std::back_inserter(contents.closings));
   contents.foreign.merge(added);
   return {};
 }
 
-// The parent timeline is in the restored backup's folder, or in that of another UID.
+// A cluster that was re-created continues a folder of its name. A parent timeline is in the
+// restored backup's folder, or in that of another UID.
 Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
                     StoreContents& contents) {
   std::set<std::string> listed = {folder};
+  std::set<std::string> names = {folder};
   const auto add = [&](const std::string& other) {
     const bool known = (other + "/").starts_with(snapshot::PrefixOf(folder));
     return known || other.empty() || !listed.insert(other).second
                ? Status()
                : AddForeign(store, other, contents);
   };
+  const auto add_siblings = [&](const std::string& other) -> Status {
+    if (!names.insert(snapshot::FolderAbove(other)).second) return {};
+    for (const std::string& sibling : TRY(ListSiblings(store, other))) TRY(add(sibling));
+    return {};
+  };
+  TRY(add_siblings(folder));
   for (std::size_t next = 0; next < contents.timelines.size();) {
     const snapshot::StoredTimeline timeline = contents.timelines[next++];  // `add` moves them
     const backup_contract::Timeline& record = timeline.record;
@@ -105,6 +105,7 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
       continue;
     const std::string source = snapshot::FolderAbove(record.source);
     TRY(add(source));
+    TRY(add_siblings(source));
     if (record.source_timeline == backup_contract::kInitialTimeline ||
         HasRecord(contents, record.source_timeline))
       continue;
@@ -112,6 +113,21 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
     TRY(add(snapshot::FolderAbove(timeline.folder)));
   }
   return {};
+}
+
+// Until a re-created cluster has stored data, its timeline ends in the folder of an earlier UID.
+void AddAdoptedFolders(const QueryOptions& options, StoreContents& contents) {
+  const std::vector<Trace> heads = FindHeads(contents, options.now);
+  std::set<std::string> timelines;
+  if (heads.empty() && !options.timelines.empty()) timelines.insert(options.timelines.back().id);
+  for (const Trace& head : heads) {
+    if (head.is_only_record()) timelines.insert(head.timeline);
+  }
+  std::erase_if(contents.foreign, [&](const std::string& other) {
+    return timelines.contains(snapshot::LiveTimeline(contents.timelines, other).id) &&
+           (heads.empty() ||
+            snapshot::FolderAbove(other) == snapshot::FolderAbove(heads.front().folder));
+  });
 }
 
 // A manifest that has moved a cluster still names the old folder when it is applied again.
@@ -166,12 +182,20 @@ Result<RestorePlan> PlanNewestFrom(objectstore::ObjectStore& store, const snapsh
 }
 
 // A later timeline may belong to a cluster with another UID, name or namespace, so the search
-// widens until it has the timeline's record.
+// widens until it has the timeline's record. The backup's own timeline may continue under another
+// UID.
 Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& backup,
                                    const RestoreTarget& target, const QueryOptions& options) {
   std::string folder = snapshot::FolderAbove(backup.location);
   const StoreContents own = TRY(ReadAround(store, folder, backup, options));
   Result<RestorePlan> plan = ChoosePlanFromBackup(own, target);
+  if (!plan.ok() && plan.error().code == Code::kNotFound &&
+      !TRY(ListSiblings(store, folder)).empty()) {
+    const auto name = ReadAround(store, snapshot::FolderAbove(folder), backup, {});
+    if (!name.ok() && failure::IsTransient(name.error())) return name.error();
+    auto continued = name.ok() ? ChoosePlanFromBackup(*name, target) : plan;
+    if (continued.ok()) return continued;
+  }
   bool found = target.timeline.empty() || target.timeline == backup_contract::kInitialTimeline ||
                target.timeline == own.entries.front().timeline;
   while (!plan.ok() && !found && !folder.empty()) {
@@ -188,11 +212,13 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
 Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
                                  const RestoreTarget& target, const QueryOptions& options) {
   StoreContents contents = TRY(ReadCatalogFor(store, folder, target, options));
-  if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
+  if (contents.entries.empty() || FoldersOf(contents) == contents.foreign)
+    return snapshot::NoBackupBelow(store, folder);
   if (!target.newest) {
-    auto plan = ChooseRestorePlan(contents, target);
+    auto plan = ChoosePlanInHistory(contents, target, options.now);
     if (plan.ok() || plan.error().code != Code::kNotFound) return plan;
-    return failure::NotFound(plan.error().message + DescribeNearest(contents, target));
+    return failure::NotFound(plan.error().message +
+                             DescribeNearest(WithInheritedHistory(contents, options.now), target));
   }
   const NewestStates newest = ResolveNewest(contents, options.now);
   if (newest.ends.empty()) return newest.obstacle.value_or(snapshot::NoBackupBelow(store, folder));
@@ -220,6 +246,7 @@ Result<StoreContents> ReadCatalog(objectstore::ObjectStore& store, const std::st
   }
   TRY(AddGivenTimelines(folder, options, contents));
   TRY(AddAncestors(store, folder, contents));
+  AddAdoptedFolders(options, contents);
   if (options.is_usable) TRY(ExcludeUnusableKeys(store, options.is_usable, contents));
   return contents;
 }

@@ -82,6 +82,12 @@ std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTim
     std::ranges::transform(traces, states.begin(), &Trace::state);
     heads.push_back(traces[snapshot::NewestState(states, now)]);
   }
+  const std::vector<Trace> all = heads;
+  std::erase_if(heads, [&](const Trace& head) {
+    return head.is_only_record() && std::ranges::any_of(all, [&](const Trace& other) {
+             return other.timeline == head.timeline && !other.is_only_record();
+           });
+  });
   return heads;
 }
 

@@ -18,11 +18,14 @@ struct Trace {
   snapshot::DatedState state;
   const ArchiveLine* line = nullptr;
   const snapshot::Entry* backup = nullptr;  // the newest of this history
+
+  bool is_only_record() const { return line == nullptr && backup == nullptr; }
 };
 
 bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline);
 
-// For each folder that is not foreign, the newest trace of its live timeline.
+// For each folder that is not foreign, the newest trace of its live timeline. A folder that has
+// only the record of a timeline has no head if another one has data of it.
 std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTime now);
 
 }  // namespace quorate::backup::archive

@@ -61,6 +61,7 @@ ArchivedHistory::ArchivedHistory(objectstore::ObjectStore& store, archive::Resto
   std::string fork_point;
   const auto add = [&](const std::string& timeline,
                        const std::vector<archive::StoredSegment>& segments, std::int64_t last) {
+    if (!legs_.empty() && legs_.back().timeline == timeline) fork_point = legs_.back().fork_point;
     legs_.push_back(
         {timeline, segments_.size(), segments_.size() + segments.size(), base, last, fork_point});
     segments_.insert(segments_.end(), segments.begin(), segments.end());

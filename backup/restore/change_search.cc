@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/archive/origins.h"
 #include "backup/archive/segment_fetcher.h"
 #include "backup/offline/hash_kv.h"
 
@@ -33,8 +34,9 @@ void AddMatchingKeys(const archive::RevisionChanges& changes, const ChangeQuery&
 
 class LineSearch {
  public:
-  LineSearch(const archive::ArchiveLine& line, const ChangeQuery& query, FoundChanges& found)
-      : line_(line), query_(query), found_(found) {}
+  LineSearch(const archive::ArchiveLine& line, const ChangeQuery& query, FoundChanges& found,
+             std::int64_t seen)
+      : line_(line), query_(query), found_(found), seen_(seen) {}
 
   Status Run(const SegmentAccess& access) {
     std::vector<archive::StoredSegment> segments = line_.segments;
@@ -96,7 +98,7 @@ class LineSearch {
   const archive::ArchiveLine& line_;
   const ChangeQuery& query_;
   FoundChanges& found_;
-  std::int64_t seen_ = 0;
+  std::int64_t seen_;
   std::int64_t searched_ = -1;
 };
 
@@ -106,7 +108,10 @@ Result<FoundChanges> SearchChanges(std::vector<archive::ArchiveLine> lines,
                                    const ChangeQuery& query, const SegmentAccess& access) {
   std::ranges::stable_sort(lines, {}, &archive::ArchiveLine::begin);
   FoundChanges found;
-  for (const archive::ArchiveLine& line : lines) TRY(LineSearch(line, query, found).Run(access));
+  for (const archive::ArchiveLine& line : lines) {
+    const archive::ArchiveLine* const earlier = archive::FindContinuedLine(lines, line);
+    TRY(LineSearch(line, query, found, earlier == nullptr ? 0 : earlier->last()).Run(access));
+  }
   return found;
 }
 

@@ -247,8 +247,7 @@ Result<HandoverSource> AwaitHandover(objectstore::ObjectStore& store,
     return HandoverSource{TRY(OpenSource(store, route.folder, {.newest = true}, along))};
   const backup_contract::Closing& closing = route.offer->closing;
   Source source = TRY(OpenSource(store, closing.backup, {}, along));
-  if (std::max(source.entry.manifest.revision, source.entry.manifest.last_revision) !=
-      closing.revision) {
+  if (source.entry.manifest.last() != closing.revision) {
     return failure::Mismatch("backup " + closing.backup + " does not end at revision " +
                              std::to_string(closing.revision) + ", which " + records.Describe() +
                              " offers");

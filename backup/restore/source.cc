@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "backup/archive/inherited_history.h"
 #include "backup/archive/lineage.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/confirm_damage.h"
@@ -68,7 +69,9 @@ Result<Source> OpenBackup(objectstore::ObjectStore& store, const std::string& lo
   const std::string folder = snapshot::FolderAbove(entry.location);
   const auto listed = snapshot::ListTimelines(store, folder);
   if (!listed.ok() && failure::IsTransient(listed.error())) return listed.error();
-  const snapshot::Timelines timelines = listed.ok() ? *listed : snapshot::Timelines();
+  snapshot::Timelines timelines = listed.ok() ? *listed : snapshot::Timelines();
+  for (snapshot::StoredTimeline& timeline : timelines) TRY(snapshot::ReadRecord(store, timeline));
+  source.records = archive::CompleteRecords({.timelines = timelines});
   source.timeline = snapshot::TimelineOf(timelines, folder, entry.manifest.timeline, source.until);
   const std::string live =
       snapshot::TimelineOf(timelines, folder, source.timeline, snapshot::ArchiveTime::max());
@@ -99,24 +102,29 @@ void AvoidUnstoredTimelines(const archive::StoreContents& contents,
 
 Status ResolveTarget(objectstore::ObjectStore& store, const archive::StoreContents& contents,
                      const archive::NewestStates& newest, const archive::RestoreTarget& target,
-                     const codec::Keys& keys, Resolved& resolved) {
-  auto plan = archive::ChooseRestorePlan(contents, target);
+                     const SourceOptions& options, Resolved& resolved) {
+  const codec::Keys& keys = options.keys;
+  const snapshot::ArchiveTime now = options.query.now;
+  auto plan = archive::ChoosePlanInHistory(contents, target, now);
   if (std::optional<Error> refusal = plan.ok() ? plan->obstacle : plan.error()) {
     if (refusal->code != Code::kAlreadyExists)
-      refusal->message += archive::DescribeNearest(contents, target);
+      refusal->message += archive::DescribeNearest(WithInheritedHistory(contents, now), target);
     return *refusal;
   }
   plan->backup.sealed_only = keys.sealed_only();
   const auto history = TRY(ArchivedHistory::Open(store, *plan, target, FinderOf(keys)));
   const snapshot::ArchiveTime until = TRY(history->FindCompleteUntil());
   const std::int64_t revision = history->last();
-  const bool kept = std::ranges::any_of(newest.ends, [&](const archive::RangeEnd& end) {
+  bool kept = std::ranges::any_of(newest.ends, [&](const archive::RangeEnd& end) {
     return end.range.folder == plan->folder && end.range.timeline == plan->timeline &&
            end.range.first <= revision && revision <= std::min(end.range.last, end.last_kept);
   });
+  if (contents.foreign.contains(plan->folder))
+    kept = revision <= archive::LastInherited(newest.position, plan->timeline, plan->cluster_id);
   resolved.folder = plan->folder;
   resolved.resolution.points = {
-      {plan->backup.location, plan->timeline, revision, snapshot::ToText(until), !kept}};
+      {plan->backup.location, plan->timeline, revision, snapshot::ToText(until), !kept, "",
+       MakePosition(plan->records, plan->timeline, plan->cluster_id, revision)}};
   return {};
 }
 
@@ -137,7 +145,8 @@ void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
       continue;
     if (points.empty()) resolved.folder = range.folder;
     points.push_back({range.last_backup, range.timeline, range.last, snapshot::ToText(range.until),
-                      end.abandoned(), is_side ? range.folder : ""});
+                      end.abandoned(), is_side ? range.folder : "",
+                      MakePosition(newest.records, range.timeline, range.cluster_id, range.last)});
     previous = &range;
   }
 }
@@ -146,7 +155,7 @@ void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
 std::vector<archive::RangeEnd> FindInheritedEnds(const archive::StoreContents& contents,
                                                  const std::string& folder,
                                                  snapshot::ArchiveTime now) {
-  for (const std::string& ancestor : archive::FolderAndAncestors(contents, folder)) {
+  for (const std::string& ancestor : archive::FolderAndAncestors(contents, folder, now)) {
     if (!contents.foreign.contains(ancestor)) continue;
     archive::StoreContents both = contents;
     both.foreign.erase(ancestor);
@@ -160,13 +169,33 @@ std::vector<archive::RangeEnd> FindInheritedEnds(const archive::StoreContents& c
 }
 
 // An archiver writes at least every 30 seconds, unless its interval is longer.
+constexpr std::chrono::minutes kArchiverSilenceMax{2};
+
+std::optional<snapshot::ArchiveTime> ArchiveEnd(const archive::StoreContents& contents,
+                                                const std::string& folder) {
+  std::optional<snapshot::ArchiveTime> end;
+  for (const archive::ArchiveLine& line : contents.lines) {
+    if (line.folder == folder) end = std::max(end.value_or(line.end()), line.end());
+  }
+  return end;
+}
+
+// A backup long after the archive's end shows that only the archive was turned off.
+bool HasStopped(const archive::StoreContents& contents, const std::string& folder,
+                snapshot::ArchiveTime now) {
+  const auto end = ArchiveEnd(contents, folder);
+  return end && *end <= now - kArchiverSilenceMax &&
+         std::ranges::none_of(contents.entries, [&](const snapshot::Entry& entry) {
+           return snapshot::FolderAbove(entry.location) == folder &&
+                  snapshot::CreatedAt(entry) > *end + kArchiverSilenceMax;
+         });
+}
+
 std::string RecentArchiveTime(const archive::StoreContents& contents, const std::string& folder,
                               snapshot::ArchiveTime now) {
-  snapshot::ArchiveTime end;
-  for (const archive::ArchiveLine& line : contents.lines) {
-    if (line.folder == folder) end = std::max(end, line.end());
-  }
-  return end > now - std::chrono::minutes(2) ? snapshot::ToText(end) : "";
+  const auto end = ArchiveEnd(contents, folder);
+  if (!end || *end <= now - kArchiverSilenceMax || HasStopped(contents, folder, now)) return "";
+  return snapshot::ToText(*end);
 }
 
 }  // namespace
@@ -177,7 +206,8 @@ Result<Source> OpenSource(objectstore::ObjectStore& store, const std::string& lo
   const std::string folder = snapshot::FolderContaining(location, "latest").value_or(location);
   archive::RestorePlan plan = TRY(archive::PlanRestore(store, folder, target, QueryOf(options)));
   TRY(UnlockOrMark(store, options.keys, plan.backup));
-  Source source{plan.backup, plan.timeline, plan.chain.until, nullptr, "", plan.folder};
+  Source source{plan.backup, plan.timeline, plan.chain.until, nullptr,
+                "",          plan.folder,   plan.cluster_id,  plan.records};
   if (target.newest) {
     if (plan.obstacle) source.warning = "from this backup, " + plan.obstacle->message;
     if (plan.inherited.empty() && plan.chain.last <= plan.backup.manifest.last()) return source;
@@ -202,14 +232,16 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
   }
   archive::NewestStates newest = archive::ResolveNewest(contents, options.query.now);
   Resolved resolved{{.newest_revision = newest.revision}};
+  resolved.resolution.newest = newest.position;
+  resolved.resolution.has_stopped = HasStopped(contents, newest.folder, options.query.now);
+  resolved.original = newest.original;
   std::optional<Error> obstacle;
   if (target.revision == 0 && !target.time) {
     if (newest.ends.empty())
       newest.ends = FindInheritedEnds(contents, newest.folder, options.query.now);
     ListEnds(newest, target.timeline, resolved);
     obstacle = newest.obstacle;
-  } else if (const Status found =
-                 ResolveTarget(store, contents, newest, target, options.keys, resolved);
+  } else if (const Status found = ResolveTarget(store, contents, newest, target, options, resolved);
              !found.ok()) {
     if (failure::IsTransient(found.error())) return found.error();
     obstacle = found.error();
@@ -220,7 +252,8 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
   const bool has_point = !resolved.resolution.points.empty();
   resolved.resolution.archived_at =
       RecentArchiveTime(contents, has_point ? resolved.folder : newest.folder, options.query.now);
-  if (has_point) resolved.ancestry = archive::FolderAndAncestors(contents, resolved.folder);
+  if (has_point)
+    resolved.ancestry = archive::FolderAndAncestors(contents, resolved.folder, options.query.now);
   return resolved;
 }
 
@@ -229,6 +262,7 @@ snapshot::Manifest Source::Restored() const {
   if (!entry.plain) manifest.timeline = timeline;
   manifest.revision = later != nullptr ? later->last() : manifest.last();
   manifest.last_revision = 0;
+  if (!cluster_id.empty()) manifest.cluster_id = cluster_id;
   return manifest;
 }
 

@@ -31,8 +31,11 @@ struct Source {
   std::unique_ptr<ArchivedHistory> later{};  // null: only the backup
   std::string warning{};                     // why the user might expect newer data
   std::string folder{};                      // of the timeline; empty: that of the backup
+  std::string cluster_id{};                  // the same
+  archive::TimelineRecords records{};
 
-  // The manifest for the report: that of the backup, with the restored revision and timeline.
+  // The manifest for the report: that of the backup, with the restored revision, timeline and
+  // cluster ID.
   snapshot::Manifest Restored() const;
   // "LOCATION and its archive up to revision 42 of ..."
   std::string Describe() const;
@@ -47,6 +50,7 @@ struct Resolved {
   backup_contract::Resolution resolution;
   std::string folder{};                 // of the first point's timeline
   std::vector<std::string> ancestry{};  // that folder, and those that its data comes from
+  std::string original{};               // see archive::Lineage
 };
 
 // The answer of `backup resolve`. Errors: the store's; anything else is an obstacle.

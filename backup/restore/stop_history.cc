@@ -87,8 +87,7 @@ StopHistory::Latest StopHistory::LatestOn(const snapshot::StoredClosing& record)
   };
   for (const snapshot::Entry& entry : contents_.entries)
     add(entry.manifest.cluster_id, entry.timeline,
-        {std::max(entry.manifest.revision, entry.manifest.last_revision),
-         snapshot::CreatedAt(entry)});
+        {entry.manifest.last(), snapshot::CreatedAt(entry)});
   for (const archive::ArchiveLine& line : contents_.lines)
     add(ToHex(line.cluster), line.timeline, {line.last(), line.end()});
   return latest;

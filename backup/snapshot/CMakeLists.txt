@@ -1,5 +1,5 @@
 quorate_library(backup_snapshot
   SOURCES archive_time.cc catalog.cc closings.cc cluster_lineage.cc copy.cc damage.cc fetch.cc inventory_collector.cc incomplete_backups.cc
-    manifest.cc object_names.cc recency.cc report.cc save.cc timeline.cc
+    manifest.cc object_names.cc recency.cc report.cc save.cc timeline.cc unrecorded_history.cc
   USES base etcdclient io backup_codec backup_contract backup_retention backup_objectstore backup_offline
   LINKS vendor::json)

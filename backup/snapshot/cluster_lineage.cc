@@ -5,12 +5,14 @@
 #include <set>
 
 #include "backup/contract/resolution.h"
+#include "backup/snapshot/unrecorded_history.h"
 
 namespace quorate::backup::snapshot {
 namespace {
 
-bool IsOfManagedCluster(const Manifest& backup) {
-  return !backup.cluster_uid.empty() && !backup.cluster_name.empty();
+// Without the records, it has no ancestors.
+backup_contract::Position PositionOf(const Manifest& backup) {
+  return backup_contract::MakePosition({}, backup.timeline, backup.cluster_id, backup.last());
 }
 
 // The UIDs whose data `backup` does not continue.
@@ -27,12 +29,17 @@ std::set<std::string> UidsLeftBehind(const Manifest& backup, const std::vector<E
     same_volumes.insert(other.cluster_uid);
     if (other.timeline == backup.timeline) same_timeline.insert(other.cluster_uid);
   }
-  // Unlike a timeline record, the revision also shows a restore by an earlier release.
-  const bool is_restored = backup.revision > backup_contract::kRestoreRevisionMargin;
+  // A quorum recovery starts a timeline too, but only a restore raises the revision.
+  const bool has_forked =
+      !backup.timeline.empty() && backup.timeline != backup_contract::kInitialTimeline;
+  const bool is_restored = has_forked ? backup.revision > backup_contract::kRestoreRevisionMargin
+                                      : MayHaveRestoredData(backup, entries);
   std::set<std::string> uids;
   for (const auto& [uid, last] : newest) {
+    if (Contains(PositionOf(backup), PositionOf(*last))) continue;
     const bool is_rolled_back =
-        same_timeline.contains(uid) && last->cluster_id != backup.cluster_id;
+        Contains(PositionOf(*last), PositionOf(backup)) ||
+        (same_timeline.contains(uid) && last->cluster_id != backup.cluster_id);
     if (is_rolled_back || (!is_restored && !same_volumes.contains(uid))) uids.insert(uid);
   }
   return uids;
@@ -49,7 +56,7 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
     const bool same_name =
         other.name_space == backup.name_space && other.cluster_name == backup.cluster_name;
     // A cluster at revision 1 has never had a key.
-    if (!entry.has_manifest() || !same_name || other.revision <= 1 ||
+    if (!entry.has_manifest() || !same_name || other.last() <= 1 ||
         !left_behind.contains(other.cluster_uid)) {
       continue;
     }

@@ -208,8 +208,7 @@ Result<offline::Completeness> SendSnapshot(etcdclient::Client& client, const std
   offline::Completeness checked = completeness.Finish();
   if (checked.defect) return IncompleteSnapshot(manifest, *checked.defect);
   if (checked.last_revision > manifest.revision) manifest.last_revision = checked.last_revision;
-  if (options.is_final &&
-      std::max(manifest.revision, manifest.last_revision) != manifest.revision) {
+  if (options.is_final && manifest.last() != manifest.revision) {
     return Error{Code::kCancelled, "the cluster was reopened before its final backup was taken"};
   }
   TRY(ahead.Finish());

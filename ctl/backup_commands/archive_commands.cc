@@ -7,6 +7,7 @@
 #include "backup/archive/archive_report.h"
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/archiver.h"
+#include "backup/archive/inherited_history.h"
 #include "backup/archive/segment_keys.h"
 #include "backup/archive/store_query.h"
 #include "backup/contract/contract.h"
@@ -253,9 +254,11 @@ cli::Exit ListRanges(cli::Session& session, const BackupFlags& flags) {
   if (!store.ok()) return run.Failed(store.error());
   auto contents = backup::archive::ReadCatalog(**store, FolderOf(flags), {});
   if (!contents.ok()) return run.Failed(contents.error());
+  *contents = WithInheritedHistory(std::move(*contents), run.Now());
   const Status checked = ExcludeMissingKeys(session, run, flags, **store, *contents);
   if (!checked.ok()) return run.Failed(checked.error());
   for (const backup::snapshot::Entry& entry : contents->entries) {
+    if (contents->foreign.contains(backup::snapshot::FolderAbove(entry.location))) continue;
     if (!entry.problem.empty()) session.err() << backup::snapshot::ErrorOf(entry).message << "\n";
   }
   const auto ranges = backup::archive::FindRecoveryRanges(*contents);
@@ -282,7 +285,7 @@ cli::Exit PrintCatalog(cli::Session& session, const BackupFlags& flags) {
         backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
   const auto contents = backup::archive::ReadCatalog(**store, FolderOf(flags), query);
   if (!contents.ok()) return run.Failed(contents.error());
-  session.out() << backup::archive::CatalogJson(*contents);
+  session.out() << backup::archive::CatalogJson(WithInheritedHistory(*contents, run.Now()));
   return run.Done(backup::snapshot::SuccessReport("", {}));
 }
 

@@ -6,7 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "backup/archive/store_contents.h"
+#include "backup/archive/inherited_history.h"
+#include "backup/archive/store_query.h"
 #include "backup/contract/failure.h"
 #include "backup/restore/change_search.h"
 #include "ctl/backup_commands/archive_commands.h"
@@ -57,15 +58,22 @@ Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFl
   return ChangeQuery{flags.prefix, from, until, flags.deletions, flags.limit, flags.names};
 }
 
-Status CheckOneArchive(const std::vector<backup::archive::ArchiveLine>& lines,
-                       const BackupFlags& flags) {
+// The cluster's own lines, and those from before a re-creation or a move.
+Result<std::vector<backup::archive::ArchiveLine>> ReadHistoryLines(
+    backup::objectstore::ObjectStore& store, const BackupFlags& flags, ArchiveTime now) {
+  auto contents = TRY(backup::archive::ReadCatalog(store, FolderOf(flags), {.now = now}));
+  const auto is_foreign = [&](const backup::archive::ArchiveLine& line) {
+    return contents.foreign.contains(line.folder);
+  };
   std::set<std::string> folders;
   // A re-created cluster has several folders under one name.
-  for (const backup::archive::ArchiveLine& line : lines) {
+  for (const backup::archive::ArchiveLine& line : contents.lines) {
     const std::string name = backup::snapshot::FolderAbove(line.folder);
-    folders.insert(name.empty() ? line.folder : name);
+    if (!is_foreign(line)) folders.insert(name.empty() ? line.folder : name);
   }
-  if (folders.size() == 1) return {};
+  contents = WithInheritedHistory(std::move(contents), now);
+  std::erase_if(contents.lines, is_foreign);
+  if (folders.size() <= 1 && !contents.lines.empty()) return std::move(contents.lines);
   if (folders.empty()) {
     return backup::failure::NotFound("no archive in " + flags.store.store +
                                      (FolderOf(flags).empty() ? "" : " below " + FolderOf(flags)) +
@@ -177,7 +185,7 @@ void RecommendRestore(std::ostream& err, const FoundChanges& found, bool has_sev
   }
   err << "To roll back and lose all later writes instead, use " << point << ".\n";
   if (has_several_folders) {
-    err << "Several clusters have had this name; that revision is in " << largest->folder << ".\n";
+    err << "The history spans several folders; that revision is in " << largest->folder << ".\n";
   }
 }
 
@@ -191,26 +199,20 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   if (!query.ok()) return run.Failed(query.error());
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  const auto contents =
-      backup::archive::ReadContents(**store, FolderOf(flags), {.with_backups = false});
-  if (!contents.ok()) return run.Failed(contents.error());
-  if (const Status one = CheckOneArchive(contents->lines, flags); !one.ok()) {
-    return run.Failed(one.error());
-  }
+  const auto lines = ReadHistoryLines(**store, flags, run.Now());
+  if (!lines.ok()) return run.Failed(lines.error());
   const auto make_pool = [&run](std::size_t segments) {
     return OpenFetchPool([&run] { return run.OpenStore(); }, segments);
   };
   const auto changes = backup::restore::SearchChanges(
-      contents->lines, *query,
-      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
+      *lines, *query, {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
   if (!changes.ok()) return run.Failed(changes.error());
   const cli::Exit shown = session.Show(PrintChanges(session.style(), *changes));
   session.out().flush();  // a pod's log has both streams
   ArchiveTime end;
-  for (const backup::archive::ArchiveLine& line : contents->lines) end = std::max(end, line.end());
+  for (const backup::archive::ArchiveLine& line : *lines) end = std::max(end, line.end());
   ExplainSearch(session.err(), *changes, *query, end);
-  RecommendRestore(session.err(), *changes,
-                   contents->lines.front().folder != contents->lines.back().folder);
+  RecommendRestore(session.err(), *changes, lines->front().folder != lines->back().folder);
   if (const auto& skipped = changes->skipped)
     return run.Failed(Annotate(*skipped, "the list is incomplete"));
   return shown.code != 0 ? shown : run.Done(backup::snapshot::SuccessReport("", {}));

@@ -24,6 +24,7 @@ Result<std::string> ResolutionJson(backup::objectstore::ObjectStore& store,
   json["cluster"] = backup::snapshot::FolderAbove(resolved.folder);
   if (answer.handover) json["handover"] = *answer.handover;
   json["folder"] = resolved.folder;
+  if (!resolved.original.empty()) json["original"] = resolved.original;
   auto time = backup::snapshot::ArchiveTime::max();
   if (target.given())
     time = TRY(backup::snapshot::ParseArchiveTime(resolved.resolution.points.front().time));

@@ -97,7 +97,7 @@ ReportFields NewerDataFields(const BackupRun& run, const backup::archive::StoreC
                              const Source& source) {
   const backup::snapshot::Manifest restored = source.Restored();
   backup::archive::RestorePoint point{restored.cluster_id, source.timeline, restored.revision,
-                                      backup::snapshot::CreatedAt(source.entry)};
+                                      backup::snapshot::CreatedAt(source.entry), source.records};
   if (source.later != nullptr) point.at = std::max(point.at, source.later->at().value_or(point.at));
   const auto newer =
       backup::archive::NewerThan(point, backup::archive::ResolveNewest(target, run.Now()));

@@ -86,6 +86,7 @@ std::string BackupWorld::Backup() {
                              .cluster_name = options.cluster_name,
                              .cluster_uid = options.cluster_uid,
                              .timelines = announced};
+  save.tool = tool;
   if (!key_name_.empty()) save.key = MakeKeys().Read(key_name_).value();
   const auto saved = snapshot::Save(cluster, store, save, clock.WallNow(), Ignore);
   return saved.ok() ? saved->location : "";

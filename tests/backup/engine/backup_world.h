@@ -75,6 +75,7 @@ class BackupWorld {
   MemoryStore store{bucket};
   ModelCluster cluster{clock};
   std::chrono::seconds pause{4};  // at least 2
+  std::string tool;               // as in a manifest
   bool archiver_off = false;
   bool allow_unencrypted = true;
   archive::ArchiveOptions options{.name_space = "ns", .cluster_name = "db", .cluster_uid = "u"};

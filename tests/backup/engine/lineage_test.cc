@@ -31,7 +31,8 @@ struct Relative {
 
 class ClusterFamily {
  public:
-  explicit ClusterFamily(bool archives = true) : archives_(archives) {
+  explicit ClusterFamily(bool archives = true, bool has_positions = true)
+      : archives_(archives), has_positions_(has_positions) {
     Relative& first = Add();
     first.world.Write(2);
     first.last_backup = first.world.Backup();
@@ -91,11 +92,11 @@ class ClusterFamily {
     Pass();
   }
   // With `replaced`, takes the volumes that the cluster's last restore has left behind.
-  Relative& Adopt(Relative& old, bool replaced = false) {
+  Relative& Adopt(Relative& old, bool replaced = false, bool with_timelines = true) {
     Relative& next = Add();
     next.world.cluster.Inherit(
         old.world.cluster, old.world.cluster.eras().size() - (replaced ? 2 : 1), true, all.size());
-    next.world.Announce();
+    if (with_timelines) next.world.Announce();
     next.is_idle_copy = old.is_idle_copy;
     old.runs = old.has_volumes = false;
     old.is_superseded = !replaced;
@@ -155,11 +156,14 @@ class ClusterFamily {
   Relative& Add() {
     Relative& one = all.emplace_back();
     one.world.options.cluster_uid = "u" + std::to_string(all.size() * 3 % 7);  // in no order
+    one.world.cluster.records_cluster_ids = has_positions_;
+    one.world.tool = has_positions_ ? "quoratectl 0.6.0" : "quoratectl 0.5.0";
     one.world.clock.Advance(shared.Now() - one.world.Now());
     return one;
   }
 
   const bool archives_;
+  const bool has_positions_;  // false: the data is of release 0.5
 };
 
 class LineageTest : public testing::Test {
@@ -251,6 +255,123 @@ TEST_F(LineageTest, TheAnswerSaysWhetherTheSourceIsStillBeingArchived) {
             "");
 }
 
+TEST_F(LineageTest, OnlyASilentArchiveShowsThatAClusterHasStopped) {
+  const auto has_stopped = [](ClusterFamily& family, int minutes) {
+    return family.Resolve({.now = family.shared.Now() + std::chrono::minutes(minutes)})
+        .resolution.has_stopped;
+  };
+  EXPECT_FALSE(has_stopped(family_, 0));
+  EXPECT_TRUE(has_stopped(family_, 3));
+  production_.world.archiver_off = true;
+  for (int i = 0; i < 3; ++i) family_.Backup(production_);
+  EXPECT_FALSE(has_stopped(family_, 60));
+  ClusterFamily without_archive(false);
+  EXPECT_FALSE(has_stopped(without_archive, 60));
+}
+
+// The adopted copy was taken for a restore by release 0.2, and superseded the original.
+TEST_F(LineageTest, AnAdoptionDoesNotHideThatACopyHasDiverged) {
+  for (const bool has_positions : {false, true}) {
+    ClusterFamily family(true, has_positions);
+    Relative& original = family.all.front();
+    Relative& copy = family.Restore(original);
+    family.Backup(copy);
+    family.Write(copy);
+    family.Write(original);
+    original.runs = false;
+    family.ExpectNewest({&original, &family.Adopt(copy, false, has_positions)});
+    EXPECT_TRUE(!has_positions || family.Resolve().original == original.folder());
+  }
+}
+
+TEST_F(LineageTest, OnlyDataOfEarlierReleasesIsTakenForAnUnrecordedRestore) {
+  for (const bool has_positions : {false, true}) {
+    ClusterFamily family(false, has_positions);
+    family.all.front().runs = false;
+    Relative& gone = family.Restore(family.all.front());
+    family.Adopt(gone, false, false);
+    for (const auto& [key, bytes] : gone.world.bucket.objects)
+      family.shared.bucket.objects.erase(key);
+    EXPECT_EQ(family.Resolve().resolution.obstacle.has_value(), has_positions);
+  }
+}
+
+TEST_F(LineageTest, AMoveAfterATrialAndAMoveBackHaveOneNewestState) {
+  for (const std::string ns : {"new", "ns"}) {
+    ClusterFamily family;
+    Relative& source = family.all.front();
+    const auto expect_newest = [&](const Relative& one) {
+      for (const auto& [from, to] : {std::pair<std::string, std::string>("ns", ns), {ns, "ns"}}) {
+        const auto plan = archive::PlanRestore(family.shared.store, from + "/db", {.newest = true},
+                                               {.new_cluster = to + "/db"});
+        EXPECT_EQ(plan.ok() ? plan->folder : plan.error().message, one.folder());
+      }
+    };
+    Relative& trial = family.Restore(source, true, ns);
+    family.Write(trial);
+    family.Write(source);
+    trial.runs = source.runs = false;
+    Relative& moved = family.Restore(source, true, ns);
+    family.Write(moved);
+    family.Backup(moved);
+    expect_newest(moved);
+    moved.runs = false;
+    Relative& back = family.Restore(moved);
+    family.Write(back);
+    expect_newest(back);
+  }
+}
+
+TEST_F(LineageTest, AHandoverUnderTheSameNameIsNoForkAlthoughTheArchiverRanOn) {
+  Relative& moved = family_.Restore(production_);
+  family_.Write(moved);
+  family_.ExpectNewest({&production_, &moved});
+  const std::int64_t last = production_.revision();
+  const snapshot::StoredClosing record{
+      production_.folder(),
+      {"c0", "initial", last, snapshot::ToText(family_.shared.Now()), "move-1"},
+      backup_contract::MakePosition({}, "initial", "c0", last)};
+  ASSERT_TRUE(snapshot::StoreClosing(family_.shared.store, record).ok());
+  family_.ExpectNewest({&moved});
+  family_.Write(production_);
+  family_.ExpectNewest({&production_, &moved});
+}
+
+// The restore reads the source's store, so it does not start above the trial's revisions.
+TEST_F(LineageTest, AMoveIntoASecondStoreReplacesTheTrialThere) {
+  Relative& trial = family_.Restore(production_);
+  family_.Backup(trial);
+  family_.Write(trial);
+  family_.Write(production_);
+  trial.runs = production_.runs = false;
+  trial.world.cluster.Undo(0);
+  Relative& moved = family_.Restore(production_);
+  family_.Backup(moved);
+  for (const auto& [key, bytes] : production_.world.bucket.objects)
+    family_.shared.bucket.objects.erase(key);
+  family_.ExpectNewest({&moved});
+  EXPECT_EQ(family_.Resolve().resolution.newest.spans.at(1).timeline, "initial@c0");
+}
+
+TEST_F(LineageTest, ACopyHasTheHistoryOfItsSourceOnlyUpToTheFork) {
+  const snapshot::ArchiveTime before = family_.shared.Now();
+  family_.Write(production_);
+  const KeyState state = production_.state();
+  family_.Write(production_);
+  Relative& copy = family_.Restore(production_, true, "new");
+  copy.runs = false;
+  family_.Write(production_);
+  const snapshot::ArchiveTime after = family_.shared.Now();
+  family_.Pass();
+  for (const std::string& path : {copy.folder(), std::string("new/db")}) {
+    const Outcome earlier = family_.shared.Restore({.time = before}, path);
+    EXPECT_EQ(earlier.state, state) << earlier.message;
+    EXPECT_EQ(family_.shared.Restore({.time = after}, path).reason, "BackupNotFound");
+    EXPECT_EQ(family_.shared.Restore({production_.revision(), {}, "initial"}, path).reason,
+              "BackupNotFound");
+  }
+}
+
 // Returns what has happened.
 std::string PlayFamilyEvent(ClusterFamily& family, Relative& one, sim::Prng& random) {
   const bool has_room = family.all.size() < backup_contract::kRestorePointsMax && one.has_volumes;
@@ -280,7 +401,7 @@ TEST(BackupHistoriesTest, TheNewestStateOfSeveralClustersFollowsTheirLineage) {
   const std::uint64_t histories = test::EnvNumber("QUORATE_HISTORIES", 200);
   for (std::uint64_t seed = first; seed < first + histories; ++seed) {
     sim::Prng random(seed);
-    ClusterFamily family(random.Chance(700));
+    ClusterFamily family(random.Chance(700), seed % 3 != 0);
     std::string log;
     for (std::uint64_t left = 2 + random.Below(16); left > 0; --left) {
       Relative& one = family.all[random.Below(family.all.size())];

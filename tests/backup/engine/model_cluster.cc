@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/etcd_errors.h"
 #include "server/bolt/writer.h"
@@ -175,6 +176,7 @@ void ModelCluster::Restore(std::size_t era, std::int64_t revision, const std::st
   if (source.empty()) return;
   timelines_.back().source = source;
   timelines_.back().source_timeline = eras_.at(era).timeline;
+  if (records_cluster_ids) timelines_.back().source_cluster = ToHex(eras_.at(era).cluster);
   timelines_.back().start_revision = current().revision();
 }
 
@@ -187,6 +189,7 @@ void ModelCluster::Inherit(const ModelCluster& other, std::size_t era, bool with
   eras_ = other.eras_;
   eras_.resize(era + 1);
   id_offset_ = 100 * number;
+  has_own_data_ = with_volumes;
   if (!with_volumes) return;
   timelines_ = other.timelines_;
   timelines_.resize(timelines_.size() - (other.eras_.size() - eras_.size()));
@@ -198,6 +201,11 @@ void ModelCluster::Branch(Era era, const char* cause, std::int64_t branch_revisi
   era.start = Now() - std::chrono::seconds(1);
   timelines_.push_back(
       {era.timeline, current().timeline, cause, snapshot::ToText(era.start), branch_revision});
+  if (!std::exchange(has_own_data_, true)) {
+    timelines_.back().parent = backup_contract::kInitialTimeline;
+  } else if (records_cluster_ids) {
+    timelines_.back().parent_cluster = ToHex(current().cluster);
+  }
   eras_.push_back(std::move(era));
   cut_off.clear();
   serving_ = true;

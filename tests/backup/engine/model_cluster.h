@@ -83,6 +83,7 @@ class ModelCluster final : public etcdclient::Client {
 
   std::string cut_off;  // this endpoint keeps its clients, but is partitioned from its peers
   std::uint64_t auth_revision = 1;
+  bool records_cluster_ids = false;     // as release 0.6 does
   std::int64_t start_revision_min = 0;  // for a restore
   std::function<Status(const std::string& endpoint)> before_snapshot;
   std::function<void()> idle;  // called when a watch has nothing to send
@@ -102,6 +103,7 @@ class ModelCluster final : public etcdclient::Client {
   std::size_t id_offset_ = 0;
   std::uint64_t term_ = 2;
   bool serving_ = true;
+  bool has_own_data_ = true;
 };
 
 }  // namespace quorate::backup

@@ -107,7 +107,8 @@ TEST_F(ResolverTest, AForkIsRestorableBeforeTheStoreHasItsRecordOrASegment) {
   RestoreTo(6);
   variables_[backup_contract::kTimelinesVariable] = FormatTimelines(world_.announced);
   EXPECT_THAT(Command({"resolve", "ns/db"}),
-              HasSubstr(R"([{"abandoned":false,"location":")" + base_ + R"(","revision":6,)"));
+              testing::ContainsRegex(R"(\[\{"abandoned":false,"location":")" + base_ +
+                                     R"(","position":"[^"]*","revision":6,)"));
   ASSERT_TRUE(snapshot::RecordTimelines(world_.store, BackupWorld::kFolder, world_.announced).ok());
   ExpectNewestIsRestored();
 }
@@ -169,6 +170,76 @@ TEST_F(ResolverTest, AForkThatAnAdoptedClusterRecordsAgainIsNotAmbiguous) {
   ExpectNewestIsRestored();
   EXPECT_EQ(world_.Restore({.time = time}, "ns/db").revision, revision);
   EXPECT_EQ(world_.Restore({.revision = revision}, "ns/db").message, "");
+}
+
+// After a re-creation, `changes` was empty and no earlier time could be restored.
+TEST_F(ResolverTest, TheHistoryOfAnAdoptedClusterReachesIntoItsEarlierFolders) {
+  const snapshot::ArchiveTime before = world_.Now();
+  Archive(0);
+  world_.cluster.Write({{"k1", ""}});
+  Archive(0);
+  for (const std::string uid : {"a", "v"}) {
+    world_.options.cluster_uid = uid;
+    const std::string folder = "ns/db/" + uid;
+    world_.clock.Advance(std::chrono::minutes(1));
+    world_.Write(3);
+    Archive(2);
+    ExpectNewestIsRestored();
+    ExpectNewestIsRestored(folder);
+    EXPECT_EQ(world_.progress.needs_base_backup, true);
+    EXPECT_EQ(world_.progress.ranges.value_or(std::vector<archive::RecoveryRange>()).at(0).first,
+              1);
+    EXPECT_EQ(world_.Restore({.time = before}, folder).revision, 10);
+    for (std::int64_t revision = 10; revision <= world_.cluster.current().revision(); ++revision) {
+      for (const std::string& path : {folder, std::string("ns/db"), base_}) {
+        const Outcome outcome = world_.Restore({.revision = revision}, path);
+        EXPECT_EQ(outcome.state, world_.cluster.current().StateAt(revision)) << outcome.message;
+      }
+    }
+    EXPECT_THAT(Command({"changes", folder}),
+                AllOf(HasSubstr("--revision 10 "), Not(HasSubstr("several deletions"))));
+    EXPECT_THAT(Command({"ranges", folder}), HasSubstr(R"("firstRevision":1,)"));
+    variables_[backup_contract::kClusterUidsVariable] = uid;
+    EXPECT_THAT(Command({"resolve", "ns/db", "--revision=9"}), HasSubstr(R"("abandoned":false)"));
+  }
+  EXPECT_EQ(world_.Restore({.newest = true}).revision, 11);
+  EXPECT_EQ(world_.Restore({.revision = 12}).reason, "BackupNotFound");
+  RestoreTo(18);
+  Archive(2);
+  ExpectNewestIsRestored("ns/db/v");
+}
+
+TEST_F(ResolverTest, AnEarlierFolderIsNotJoinedToVolumesThatWereSetBack) {
+  world_.cluster.Recover(8);
+  world_.options.cluster_uid = "v";
+  world_.Write(4);
+  Archive(1);
+  EXPECT_EQ(world_.Restore({.newest = true}, "ns/db/v").reason, "TimelineMismatch");
+}
+
+TEST_F(ResolverTest, AFolderWithOnlyInheritedRecordsHasTheNewestStateOfTheEarlierOne) {
+  RestoreTo(6);
+  Archive(2);
+  ASSERT_TRUE(snapshot::RecordTimelines(world_.store, "ns/db/v", world_.announced).ok());
+  ExpectNewestIsRestored();
+  ExpectNewestIsRestored("ns/db/v");
+}
+
+TEST_F(ResolverTest, PositionsHaveWhatTheRecordsLeaveOut) {
+  world_.clock.Advance(std::chrono::seconds(4));
+  world_.cluster.Recover(6);
+  world_.Announce();
+  Archive(2);
+  EXPECT_EQ(FormatPosition(world_.Resolve().newest), "t1:6:8,initial@c0:1:6;initial@c0:0:*;8");
+  RestoreTo(4);
+  Archive(1);
+  const backup_contract::Resolution found = world_.Resolve();
+  EXPECT_EQ(found.points.at(0).position, found.newest);
+  EXPECT_EQ(found.newest.spans.at(1), (backup_contract::Span{"initial@c0", 1, 4}));
+  EXPECT_EQ(Compare(found.newest, found.points.at(1).position), backup_contract::Order::kContains);
+  EXPECT_EQ(FormatPosition(world_.Resolve({.revision = 3}).points.at(0).position),
+            "initial@c0:1:3;;3");
+  EXPECT_THAT(Command({"restore", "ns/db", "--newest"}), HasSubstr(R"("clusterId":"c2")"));
 }
 
 TEST_F(ResolverTest, FindsTheForkOfARecoveryAndOfAnUndoInTheData) {
