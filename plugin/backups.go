@@ -46,7 +46,7 @@ func backupsCommand(s *session) *cobra.Command {
 		if folder != "" && !strings.Contains(folder, "/") {
 			folder = c.namespace + "/" + folder
 		}
-		part := whole.below(folder)
+		part := whole.historyOf(folder)
 		if output == "json" {
 			encoder := json.NewEncoder(s.out)
 			encoder.SetIndent("", "  ")

@@ -28,11 +28,19 @@ type recoveryRange struct {
 	LastBackup    string    `json:"lastBackup"`
 }
 
+// storedRestore says that the cluster with this folder was restored from the backup Source.
+type storedRestore struct {
+	Folder, Source, SourceTimeline string
+	BranchRevision                 int64
+	Time                           time.Time
+}
+
 // catalog is the output of `quoratectl backup catalog`.
 type catalog struct {
-	Backups []storedBackup  `json:"backups"`
-	Ranges  []recoveryRange `json:"ranges"`
-	version string          // of the operator
+	Backups  []storedBackup  `json:"backups"`
+	Ranges   []recoveryRange `json:"ranges"`
+	Restores []storedRestore `json:"restores,omitempty"` // since 0.6
+	version  string          // of the operator
 }
 
 func isInFolder(location, folder string) bool {
@@ -49,6 +57,39 @@ func (c catalog) below(folder string) catalog {
 	}
 	for _, one := range c.Ranges {
 		if isInFolder(one.Folder, folder) {
+			part.Ranges = append(part.Ranges, one)
+		}
+	}
+	return part
+}
+
+// historyOf returns the part in this folder, and what the clusters that it was restored from had until then.
+func (c catalog) historyOf(folder string) catalog {
+	forks := map[string]storedRestore{} // by the source's folder
+	restores := slices.SortedFunc(slices.Values(c.Restores), func(a, b storedRestore) int { return b.Time.Compare(a.Time) })
+	for _, one := range restores {
+		_, isInherited := forks[one.Folder]
+		source := folderAbove(one.Source)
+		if _, isKnown := forks[source]; !isKnown && (isInherited || isInFolder(one.Folder, folder)) && !isInFolder(source, folder) {
+			forks[source] = one
+		}
+	}
+	part := catalog{Backups: []storedBackup{}, Ranges: []recoveryRange{}}
+	for _, one := range c.Backups {
+		created, _ := time.Parse(time.RFC3339, one.Created)
+		fork, isInherited := forks[folderAbove(one.Location)]
+		if isInFolder(one.Location, folder) || (isInherited && !created.After(fork.Time)) {
+			part.Backups = append(part.Backups, one)
+		}
+	}
+	for _, one := range c.Ranges {
+		fork, isInherited := forks[one.Folder]
+		if isInherited && one.Until.After(fork.Time) { // the source has run on
+			one.Until, one.LastRevision = fork.Time, min(one.LastRevision, fork.BranchRevision)
+			isInherited = one.Timeline == fork.SourceTimeline && one.FirstRevision <= one.LastRevision
+			one.LastBackup = fork.Source
+		}
+		if isInherited || isInFolder(one.Folder, folder) {
 			part.Ranges = append(part.Ranges, one)
 		}
 	}

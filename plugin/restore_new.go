@@ -50,11 +50,7 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 			return err
 		}
 	}
-	// Under a new name, the operator would prefer an earlier copy that had that name.
-	mayChooseAnother := source.folder != c.namespace+"/"+name || restoresByClock(plan.cluster)
-	if found := source.newest; found != nil && found.Folder != "" && mayChooseAnother {
-		source.fields["path"] = found.Folder
-	}
+	plan.choosePath(source, c.namespace+"/"+name, o.into != "")
 	plan.cluster.SetName(name)
 	if existing != nil && existing.Metadata.Annotations[accountsAnnotation] != "" {
 		annotations := map[string]string{}
@@ -92,6 +88,26 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 		return nil
 	}
 	return s.followCluster(ctx, c, name, o.timeout, awaitNewCluster)
+}
+
+// choosePath decides what the manifest restores if it is applied again. With a UID in its path, that is the source's data,
+// which suits a copy. Without one, a cluster that has moved gets its own newest state.
+func (plan *rebuild) choosePath(source restoreSource, ownFolder string, isCopy bool) {
+	found := source.newest
+	if found == nil || found.Folder == "" {
+		return
+	}
+	isOwn := source.folder == ownFolder
+	if restoresByClock(plan.cluster) || (isCopy && !isOwn) || strings.Count(source.folder, "/") != 1 {
+		source.fields["path"] = found.Folder
+		if !isCopy {
+			plan.note("spec.bootstrap.restore names %s, so applying this manifest again restores that cluster's data, without "+
+				"later writes. After a loss, use `kubectl quorate restore` instead.", found.Folder)
+		}
+	} else if !isOwn {
+		plan.note("If %s was restored from %s before, its own backups in this store count too. To ignore them, use --path %s.",
+			ownFolder, source.folder, found.Folder)
+	}
 }
 
 // restoresByClock is true for an image of 0.4, which takes the folder with the latest object, even that of a rehearsal.

@@ -54,7 +54,7 @@ type resolution struct {
 		Abandoned                      bool
 	}
 	NewestRevision                  int64
-	Folder, ArchivedAt              string
+	Folder, Original, ArchivedAt    string
 	Obstacle                        *struct{ Reason, Message string }
 	Manifests                       struct{ Items []map[string]any }
 	ManifestsProblem, ManifestsTime string
@@ -90,6 +90,9 @@ func (r *resolution) refusal(of *store) error {
 			flags = "--path " + one.Side
 		}
 		text += fmt.Sprintf("\n  %s   # has its writes up to %s", flags, formatStoredTime(one.Time))
+		if one.Side != "" && one.Side == r.Original {
+			text += ", the original"
+		}
 		if one.Abandoned {
 			text += ", discarded by a later restore or recovery"
 		}
@@ -200,6 +203,10 @@ func (source *restoreSource) accept(found *resolution, from *store, isExact bool
 	source.fields["path"] = source.folder
 	if isExact {
 		source.fields["timeline"] = point.Timeline
+		// The cluster's image runs the restore, and those before 0.6 do not look into earlier folders.
+		if found.Folder != "" && !isInFolder(found.Folder, source.folder) {
+			source.fields["path"] = found.Folder
+		}
 	} else {
 		source.fields["newest"], source.newest = true, found
 	}

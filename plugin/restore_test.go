@@ -149,8 +149,8 @@ func TestTheDefaultsAreNotUsedWithoutAsking(t *testing.T) {
 
 func TestBothSidesOfAForkAreOffered(t *testing.T) {
 	api := newFakeAPI(t)
-	api.answer(resolveC, "{points: [{side: db/c/u0, time: noon}, {side: db/c/u2, time: night}], obstacle: {reason: AmbiguousSource}}")
-	api.run("restore c --yes", 1, "--path db/c/u0 #", "noon", "--path db/c/u2 #", "night")
+	api.answer(resolveC, "{points: [{side: db/c/u0, time: noon}, {side: db/c/u2, time: night}], original: db/c/u0, obstacle: {reason: AmbiguousSource}}")
+	api.run("restore c --yes", 1, "--path db/c/u0 #", "noon, the original", "--path db/c/u2 #", "night")
 	api.wrote()
 	api.answer("resolve db/c/u0 --write-out=json", onePoint+storedList)
 	api.run("restore c --path db/c/u0 --yes --wait=false", 0, "created from db/c/u0")
@@ -166,6 +166,32 @@ func TestACopyGetsTheFolderThatWasShownAndNoAdviceThatDoesNotApply(t *testing.T)
 	}
 	api.hasSpec("etcdclusters/d", "{replicas: 1, bootstrap: {restore: {storeRef: {name: s}, path: db/c/u1, newest: true}}}")
 	api.run("restore c --into e --path old/x.db --wait=false", 0, "If the cluster had authentication")
+}
+
+// The manifest named the source's UID, so applying it again lost every write since the move.
+func TestTheManifestOfAMovedClusterNamesAUidOnlyIfTheUserDoes(t *testing.T) {
+	for path, note := range map[string]string{"old/c": "its own backups", "old/c/u0": "without later writes"} {
+		api := newFakeAPI(t)
+		api.answer("resolve "+path+" --write-out=json", onePoint+"folder: old/c/u0\n"+
+			"manifests: {items: [{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: c}, spec: {}}]}")
+		api.run("restore c --yes --wait=false --path "+path, 0, note)
+		api.hasSpec("etcdclusters/c", "{bootstrap: {restore: {storeRef: {name: s}, path: "+path+", newest: true}}}")
+	}
+}
+
+func TestRestoresAndListingsReachIntoEarlierFolders(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", readyCluster)
+	api.answer("resolve db/c/u1 --write-out=json --revision=20", onePoint+"folder: old/c/u0")
+	api.run("restore c --revision 20 --wait=false", 0)
+	api.hasSpec("etcdrestores/c-restore-x", "{clusterRef: {name: c}, source: {storeRef: {name: s}, path: old/c/u0, revision: 20, timeline: t2}}")
+	api.answer("", `backups: [{location: old/c/u0/before, created: &a "2020-01-01T00:00:00Z"}, {location: old/c/u9/unrelated, created: *a},
+  {location: old/c/u0/after, created: &c "2020-01-03T00:00:00Z"}]
+ranges: [{folder: old/c/u0, timeline: t2, from: *a, until: *c, firstRevision: 5, lastRevision: 90}]
+restores: [{folder: db/c/u1, source: old/c/u0/before, sourceTimeline: t2, branchRevision: 30, time: "2020-01-02T00:00:00Z"}]`)
+	if out := api.run("backups c", 0, "u0/before", "2020-01-02T00:00:00Z 5 to 30"); strings.Contains(out, "after") || strings.Contains(out, "unrelated") {
+		t.Error(out)
+	}
 }
 
 func TestAnImageThatGoesByTheClockGetsTheFolderThatWasShown(t *testing.T) {
