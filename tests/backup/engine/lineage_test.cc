@@ -100,7 +100,12 @@ class ClusterFamily {
     next.is_idle_copy = old.is_idle_copy;
     old.runs = old.has_volumes = false;
     old.is_superseded = !replaced;
-    Backup(next);
+    next.last_backup = old.last_backup;
+    if (archives_ && adopts_without_backup) {
+      Pass();
+    } else {
+      Backup(next);
+    }
     return next;
   }
 
@@ -136,6 +141,15 @@ class ClusterFamily {
         EXPECT_EQ(outcome.state, (*side)->state()) << outcome.message;
     }
   }
+  // Its own folder leads to every revision of its timeline, whichever UID has archived it.
+  void ExpectHistory(const Relative& one) {
+    const Era& era = one.world.cluster.current();
+    const std::int64_t first = std::max<std::int64_t>(era.compacted, 3);  // of the first backup
+    for (std::int64_t revision = first; archives_ && revision <= era.revision(); ++revision) {
+      const Outcome outcome = shared.Restore({revision, {}, era.timeline}, one.folder());
+      EXPECT_EQ(outcome.state, era.StateAt(revision)) << outcome.message;
+    }
+  }
   std::vector<const Relative*> NewestOfModel() const {
     std::set<const Relative*> replaced;
     for (const Relative& one : all) {
@@ -150,6 +164,7 @@ class ClusterFamily {
   }
 
   std::deque<Relative> all;
+  bool adopts_without_backup = false;
   BackupWorld shared;  // has the objects of all
 
  private:
@@ -402,12 +417,14 @@ TEST(BackupHistoriesTest, TheNewestStateOfSeveralClustersFollowsTheirLineage) {
   for (std::uint64_t seed = first; seed < first + histories; ++seed) {
     sim::Prng random(seed);
     ClusterFamily family(random.Chance(700), seed % 3 != 0);
+    family.adopts_without_backup = seed % 2 == 0;
     std::string log;
     for (std::uint64_t left = 2 + random.Below(16); left > 0; --left) {
       Relative& one = family.all[random.Below(family.all.size())];
       log += one.folder() + " " + PlayFamilyEvent(family, one, random) + "\n";
     }
     family.ExpectNewest(family.NewestOfModel());
+    family.ExpectHistory(family.all.back());
     ASSERT_FALSE(HasFailure()) << log << "replay: QUORATE_SEED=" << seed
                                << " QUORATE_HISTORIES=1 backup_histories_test";
   }
