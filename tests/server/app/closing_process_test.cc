@@ -232,7 +232,7 @@ TEST_F(ClosingTest, AFinalBackupProbesItsBucketAndGivesUpSoonIfTheUploadFails) {
   ASSERT_FALSE(Part("minio").empty()) << kNoMinio;
   MinioServer minio(Part("minio"));
   StartCluster();
-  std::mt19937 random(1);
+  std::mt19937 random(std::random_device{}());  // any bytes that do not compress
   std::string value(std::size_t{1} << 20U, 0);
   for (int i = 0; i < 20; ++i) {
     for (char& byte : value) byte = static_cast<char>(random());
