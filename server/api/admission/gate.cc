@@ -55,6 +55,10 @@ void RunIfAllowed(const Context& context, CallPtr call, Needs needs,
   handler(context, std::move(call));
 }
 
+bool IsAuthChangeWhileClosed(const Context& context, rpc::UnaryCall& call) {
+  return IsAuthChangeByClient(call) && context.IsClosedToWrites();
+}
+
 void ProposeInTurn(const Context& context, CallPtr call, budget::Client client, std::uint64_t id,
                    std::string request, QuotaEnforcer::Permit permit) {
   const std::size_t cost = request.size() + kProposalOverheadBytes;
@@ -64,15 +68,14 @@ void ProposeInTurn(const Context& context, CallPtr call, budget::Client client, 
   auto propose = [&context, id, call = std::move(call), permit = std::move(permit),
                   request = std::move(request)](budget::ReservationPtr memory) mutable {
     if (call->cancelled()) return;
-    context.node->Propose(
-        id, std::move(request),
-        [&context, call = std::move(call), permit = std::move(permit),
-         memory = std::move(memory)](Result<std::string> answer) {
-          // The final backup may lack a change that the closing has overtaken.
-          if (answer.ok() && context.IsClosedToWrites() && IsAuthChangeByClient(*call))
-            return call->Fail(apply::ClosedToWrites());
-          call->Answer(std::move(answer));
-        });
+    context.node->Propose(id, std::move(request),
+                          [&context, call = std::move(call), permit = std::move(permit),
+                           memory = std::move(memory)](Result<std::string> answer) {
+                            // The final backup may lack a change that the closing has overtaken.
+                            if (answer.ok() && IsAuthChangeWhileClosed(context, *call))
+                              return call->Fail(apply::ClosedToWrites());
+                            call->Answer(std::move(answer));
+                          });
   };
   if (auto reserved = pool.TryReserve(client, cost)) return propose(std::move(reserved));
   pool.Reserve(client, cost, std::move(propose), is_cancelled);
@@ -95,8 +98,6 @@ bool Gate::Admit(const Context& context, rpc::UnaryCall& call, Served served) {
   Status status = CheckCall(context, call, served, Type::kUnary);
   if (status.ok() && context.limits.read_only && served != Served::kAlways)
     status = CheckReadOnly(call);
-  if (status.ok() && IsAuthChangeByClient(call) && context.IsClosedToWrites())
-    status = apply::ClosedToWrites();
   if (status.ok()) return !TurnAway(context.fitness->verdict(), call, served);
   call.Fail(std::move(status).error());
   return false;
@@ -141,6 +142,7 @@ void ProposeFor(const Context& context, CallPtr call, apply::RequestField field,
 
 void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
                apply::RequestField field, std::string_view message) {
+  if (IsAuthChangeWhileClosed(context, *call)) return call->Fail(apply::ClosedToWrites());
   const std::uint64_t id = context.node->NextRequestId();
   std::string request = apply::MakeRequest(field, message, id, caller);
   if (request.size() > context.limits.request_bytes_max) {

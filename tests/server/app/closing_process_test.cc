@@ -183,6 +183,7 @@ TEST_F(ClosingTest, OnlyRootClosesAndReopensAndOthersCanStillLogIn) {
   EXPECT_THAT(Ctl({"backup", "save", "--user=root:pw"}, {{"QUORATE_FINAL", "true"}}),
               HasSubstr("Backup saved"));
   EXPECT_EQ(Ctl({"get", "k", "--user=root:pw"}), "k\nv\n");
+  EXPECT_THAT(Ctl({"user", "add", "late:pw", "--user=root:pw"}), HasSubstr(kClosedText));
   EXPECT_THAT(Ctl({"user", "delete", "app", "--user=root:pw"}), HasSubstr(kClosedText));
   EXPECT_THAT(Ctl({"alarm", "reopen", "--user=app:pw"}), HasSubstr("permission denied"));
   EXPECT_EQ(Ctl({"alarm", "reopen", "--user=root:pw"}), "Cluster reopened\n");
