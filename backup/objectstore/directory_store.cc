@@ -44,6 +44,25 @@ class FileUpload final : public Upload {
   bool finished_ = false;
 };
 
+// Another program's Delete may remove an empty directory at any moment.
+Result<std::vector<std::string>> ListUnlessRemoved(io::Disk& disk, const std::string& path) {
+  auto names = disk.List(path);
+  if (!names.ok() && names.error().code == Code::kNotFound) return std::vector<std::string>();
+  return names;
+}
+
+Result<std::unique_ptr<io::File>> CreateWithParents(io::Disk& disk, const std::string& path) {
+  const auto create = [&]() -> Result<std::unique_ptr<io::File>> {
+    TRY(disk.MakeDirectories(io::ParentOf(path)));
+    return disk.Open(path, io::OpenMode::kCreateNew);
+  };
+  constexpr int kAttemptsMax = 20;
+  for (int attempt = 1;; ++attempt) {
+    auto file = create();
+    if (file.ok() || file.error().code != Code::kNotFound || attempt == kAttemptsMax) return file;
+  }
+}
+
 }  // namespace
 
 std::string DirectoryStore::AddressOf(std::string_view key) const {
@@ -59,12 +78,11 @@ Status DirectoryStore::Put(const std::string& key, std::string_view bytes) {
 Result<std::unique_ptr<Upload>> DirectoryStore::BeginUpload(const std::string& key) {
   TRY(CheckKey(key));
   const std::string path = PathOf(key);
-  TRY(disk_.MakeDirectories(io::ParentOf(path)));
   while (true) {
     std::array<std::byte, 4> own{};
     io::RealRandom().Fill(own);
     std::string part = path + "." + ToHex(AsText(own)) + std::string(kPart);
-    auto file = TRY(disk_.Open(part, io::OpenMode::kCreateNew));
+    auto file = TRY(CreateWithParents(disk_, part));
     // Without the lock, DiscardUnfinished of another program has just taken the file for an old
     // one. Where files have no locks, nothing is ever discarded.
     const auto locked = file->TryLock();
@@ -112,7 +130,7 @@ Result<std::vector<std::string>> DirectoryStore::ListFolders(const std::string& 
     return info.ok() && info->directory;
   };
   if (!TRY(is_folder(path))) return folders;
-  for (const std::string& name : TRY(disk_.List(path))) {
+  for (const std::string& name : TRY(ListUnlessRemoved(disk_, path))) {
     if (TRY(is_folder(io::JoinPath(path, name)))) folders.push_back(name);
   }
   std::ranges::sort(folders);
@@ -152,7 +170,7 @@ Status DirectoryStore::DiscardUnfinished(const std::string& prefix, Moment /*now
 Status DirectoryStore::Walk(const std::string& directory, const std::string& prefix, bool part,
                             std::vector<ObjectInfo>& found) {
   const std::string path = directory.empty() ? root_ : PathOf(directory);
-  for (const auto& name : TRY(disk_.List(path))) {
+  for (const auto& name : TRY(ListUnlessRemoved(disk_, path))) {
     const std::string key = directory + name;
     const std::size_t common = std::min(key.size(), prefix.size());
     if (key.compare(0, common, prefix, 0, common) != 0) continue;

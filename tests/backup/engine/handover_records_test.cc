@@ -6,8 +6,11 @@
 #include <mutex>
 #include <thread>
 
+#include "backup/objectstore/directory_store.h"
 #include "backup/snapshot/closings.h"
+#include "foundation/io/real_disk.h"
 #include "tests/backup/engine/memory_store.h"
+#include "tests/peers/process.h"
 
 namespace quorate::backup {
 namespace {
@@ -111,6 +114,29 @@ TEST(HandoverRecordsTest, EitherSideCanCrashAtAnyCallAndTryAgain) {
       EXPECT_FALSE(target && source) << calls << " " << source_calls;
     }
   }
+}
+
+// Deleting a probe removes its empty directories, which failed the other side's listing or write.
+TEST(HandoverRecordsTest, BothSidesCanCheckADirectoryAtOnce) {
+  const test::ScratchDirectory scratch;
+  const auto check = [&] {
+    io::RealDisk disk;
+    objectstore::DirectoryStore store(disk, scratch.path());
+    const auto records = snapshot::HandoverRecords::Open(store, "a/db", "x").value();
+    const auto once = [&]() -> Status {
+      for (int i = 0; i < 10; ++i) {
+        TRY(records.Read());
+        TRY(store.ListFolders("a/db"));
+      }
+      return records.CheckAccess();
+    };
+    for (int i = 0; i < 300; ++i) {
+      const Status checked = once();
+      ASSERT_TRUE(checked.ok()) << checked.error().message;
+    }
+  };
+  const std::jthread target(check);
+  check();
 }
 
 TEST(HandoverRecordsTest, ALateTargetLeavesNoReceiptAndADamagedOneCounts) {

@@ -284,7 +284,7 @@ TEST_F(ClosingTest, AMoveCarriesEveryAcknowledgedWriteAndTheLeasesAndRoles) {
   const std::string backup = saved.substr(begin, saved.find('\n') - begin);
   EXPECT_THAT(Ctl({"backup", "verify", backup}), HasSubstr("is good"));
   ASSERT_THAT(RecordClosing("x", backup), HasSubstr("Closed "));
-  ASSERT_EQ(restore.Wait(), 0);
+  ASSERT_EQ(restore.Wait(), 0) << std::ifstream(scratch_.path() + "/restore.log").rdbuf();
   EXPECT_THAT(Ctl({"backup", "handover", "ns/db", "x"}), HasSubstr("Taken by new/db/v"));
 
   members_.Start("d", {"d"});
