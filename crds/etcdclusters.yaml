@@ -102,12 +102,11 @@ spec:
                 || !has(self.spec.bootstrap.migrateFrom))
               message: bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new cluster instead
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap)
-                || !has(self.spec.bootstrap.handover) || (has(oldSelf.spec.bootstrap)
+                !has(self.spec.bootstrap) || !has(self.spec.bootstrap.handover) || (has(oldSelf.spec.bootstrap)
                 && has(oldSelf.spec.bootstrap.handover)
                 && self.spec.bootstrap.handover == oldSelf.spec.bootstrap.handover)
               message: >-
-                bootstrap.handover cannot be added or changed once the cluster is formed; delete this EtcdCluster first,
+                bootstrap.handover can be set only when the cluster is created; delete this EtcdCluster first,
                 or move to another name
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.server)

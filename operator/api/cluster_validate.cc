@@ -230,8 +230,13 @@ std::vector<Violation> Validate(const EtcdCluster& cluster) {
 // Before the cluster is formed every change is allowed, because there is no data that it could
 // harm.
 std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdCluster& after) {
-  if (before.status.cluster_id.empty()) return {};
   Check check;
+  const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
+  const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
+  check.That(is.handover.empty() || is.handover == was.handover, "spec.bootstrap",
+             "bootstrap.handover can be set only when the cluster is created; delete this "
+             "EtcdCluster first, or move to another name");
+  if (before.status.cluster_id.empty()) return check.Take();
   CheckServerChange(check, before, after);
   const std::string& ran = before.status.newest_version;
   const bool has_etcd =
@@ -261,8 +266,6 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
       "tls.mode cannot be changed from or to None while the members run etcd, which cannot "
       "accept TLS and plaintext at once; restore a backup into a new cluster with the mode "
       "you need");
-  const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
-  const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
   // The newest state is the one that the cluster has, so nobody can expect that edit to restore it.
   check.That(
       !is.restore || is.restore == was.restore || is.restore->newest.value_or(false) ||
@@ -274,9 +277,6 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
   check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",
              "bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new "
              "cluster instead");
-  check.That(is.handover.empty() || is.handover == was.handover, "spec.bootstrap",
-             "bootstrap.handover cannot be added or changed once the cluster is formed; delete "
-             "this EtcdCluster first, or move to another name");
   return check.Take();
 }
 

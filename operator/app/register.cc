@@ -13,6 +13,7 @@
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/backup/restorable_facts.h"
+#include "operator/controllers/cluster/cluster_stores.h"
 #include "operator/controllers/listing.h"
 
 namespace quorate::op::app {
@@ -301,6 +302,8 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
        {resources::kPods, resources::kPersistentVolumeClaims, resources::kServices}) {
     loops.Watch(resource, OwnSelector(), cluster, Labelled(api::kLabelCluster));
   }
+  loops.Watch(resources::kPods, OwnSelector(), cluster,
+              Labelled(controllers::cluster::kLabelResolves));
   // Also those of others, which may select the members.
   loops.Watch(resources::kPodDisruptionBudgets, "", cluster, Labelled(api::kLabelCluster));
   loops.Watch(resources::kNodes, "", cluster, ClustersOnNode(cached));

@@ -78,7 +78,7 @@ std::optional<Health> WhyRunsArePaused(const std::optional<api::EtcdCluster>& cl
         ConditionStatus::kFalse, "ClusterMissing",
         "no runs: EtcdCluster " + name + " does not exist; create it, or delete this schedule"};
   }
-  if (cluster->spec.replicas > 0) return std::nullopt;
+  if (cluster->spec.replicas > 0 && !cluster->status.closed_revision) return std::nullopt;
   return Health{ConditionStatus::kTrue, "ClusterSleeps",
                 "no runs while EtcdCluster " + name +
                     " is hibernated (spec.replicas is 0); they resume when it is scaled up"};

@@ -84,6 +84,7 @@ Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& obj
   if (cluster.status.history.json.empty()) TRY(model::ReadHistory(cluster));
   FleetCluster read = TRY(ReadClusterOfFleet(cached, std::move(cluster)));
   api::KeepReachedVersion(read.cluster);
+  model::StopIfHandedOver(read.cluster);
   return std::move(read.cluster);
 }
 

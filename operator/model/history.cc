@@ -5,20 +5,9 @@
 
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json_codec.h"
+#include "operator/model/position_fields.h"
 
 namespace quorate::op::api {
-
-template <typename V>
-void Fields(V& v, model::Timeline& o) {
-  v("id", o.id);
-  v("parent", o.parent);
-  v("cause", o.cause);
-  v("start", o.start);
-  v("branchRevision", o.branch_revision);
-  v("source", o.source);
-  v("sourceTimeline", o.source_timeline);
-  v("startRevision", o.start_revision);
-}
 
 template <typename V>
 void Fields(V& v, model::RestoreOrder& o) {
@@ -81,6 +70,7 @@ void Fields(V& v, model::History& o) {
   v("recoveredAt", o.recovered_at);
   v("restoredFrom", o.restored_from);
   v("started", o.started);
+  v("position", o.position);
 }
 
 }  // namespace quorate::op::api
@@ -99,7 +89,7 @@ struct HistoryPart {
   const char* field;
   bool is_text = false;  // otherwise JSON
 };
-constexpr std::array<HistoryPart, 7> kHistoryParts = {{
+constexpr std::array<HistoryPart, 8> kHistoryParts = {{
     {"quorate.dev/timelines", "timelines"},
     {"quorate.dev/restore", "order"},
     {"quorate.dev/incarnation", "lastRestore"},
@@ -107,6 +97,7 @@ constexpr std::array<HistoryPart, 7> kHistoryParts = {{
     {"quorate.dev/started-restores", "started"},
     {"quorate.dev/recovered-at", "recoveredAt", true},
     {"quorate.dev/restored-from", "restoredFrom", true},
+    {kAnnotationPosition, "position"},
 }};
 
 Json HistoryToJson(History history) {
@@ -116,6 +107,7 @@ Json HistoryToJson(History history) {
   json["version"] = kHistoryVersion;
   if (history.last_restore == LastRestore()) json.erase("lastRestore");
   if (history.old_members == FormerMembers()) json.erase("oldMembers");
+  if (history.position == PositionRecord()) json.erase("position");
   return json;
 }
 
@@ -129,10 +121,8 @@ Result<History> HistoryFromJson(const Json& json) {
   api::Reader reader(json, whole);
   Fields(reader, history);
   TRY(reader.status());
-  for (const Timeline& timeline : history.timelines) {
-    if (backup_contract::IsTimelineId(timeline.id) && api::ParseTime(timeline.start)) continue;
+  if (!AreValid(history.timelines))
     return Error{Code::kDataLoss, "a timeline has no valid id or start"};
-  }
   return history;
 }
 
@@ -184,6 +174,7 @@ Result<History> ReadHistory(const api::EtcdCluster& cluster) {
     return UnreadableAnnotation(cluster, kHistoryAnnotation, sequence.error().message);
   if (*sequence < history->sequence) return history;
 
+  if (*sequence > history->sequence) history->position = {};  // a later write may have removed it
   // A missing annotation loses nothing, except that removing the order cancels the restore.
   history->sequence = *sequence;
   history->order.reset();

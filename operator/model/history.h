@@ -24,6 +24,7 @@
 #include "backup/contract/contract.h"
 #include "foundation/base/result.h"
 #include "operator/api/etcd_cluster.h"
+#include "operator/model/position.h"
 
 namespace quorate::op::model {
 
@@ -107,6 +108,7 @@ struct History {
   std::optional<api::Time> recovered_at;
   std::string restored_from;            // the backup that spec.bootstrap.restore took
   std::vector<StartedRestore> started;  // the most recent ones
+  PositionRecord position{};
 
   bool operator==(const History&) const = default;
 };

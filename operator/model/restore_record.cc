@@ -24,6 +24,19 @@ std::int64_t StartRevisionMax(const LastRestore& last_restore, std::int64_t newe
   return newest > last_restore.floor ? newest : 2 * last_restore.floor;
 }
 
+void StartRestoreTimeline(const api::EtcdCluster& cluster, const RestoreOrder& order,
+                          const LastRestore& before, api::Time now, History& history) {
+  history.timelines = TimelinesOf(cluster);  // without that of a restore that never served
+  std::string parent_cluster = RecordedClusterId(cluster);
+  if (parent_cluster.empty() && !before.past.empty()) parent_cluster = before.past.back();
+  StartTimeline(history, cluster.meta.uid,
+                {.cause = order.source ? backup_contract::kCauseRestore : kCauseUndo,
+                 .branch_revision = order.source_revision,
+                 .source = order.source_path,
+                 .parent_cluster = parent_cluster},
+                now);
+}
+
 }  // namespace
 
 bool IsPast(const LastRestore& last_restore, const std::string& cluster_id) {
@@ -124,12 +137,7 @@ Result<AnnotationChanges> BeginRestore(const api::EtcdCluster& cluster, const st
     after.past.push_back(ended);
     after.past_voters = VoterCountOf(cluster);
   }
-  history.timelines = TimelinesOf(cluster);  // without that of a restore that never served
-  StartTimeline(history, cluster.meta.uid,
-                {.cause = order->source ? backup_contract::kCauseRestore : kCauseUndo,
-                 .branch_revision = order->source_revision,
-                 .source = order->source_path},
-                now);
+  StartRestoreTimeline(cluster, *order, before, now, history);
   AnnotationChanges changes = WriteHistory(history);
   changes[std::string(api::kAnnotationClusterId)] = current;
   changes[std::string(api::kAnnotationEncryption)] = encryption;

@@ -49,6 +49,7 @@ std::optional<api::Time> BranchTimeOf(const History& history) {
 
 void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now) {
   std::vector<Timeline>& timelines = history.timelines;
+  if (!history.position.IsHandedOver()) history.position.closing.reset();
   next.parent = NewestId(timelines);
   next.start = api::FormatTime(now);
   // The UID keeps the IDs of two copies of one cluster apart.
@@ -58,13 +59,17 @@ void StartTimeline(History& history, const std::string& uid, Timeline next, api:
   if (timelines.size() > kTimelinesMax) timelines.erase(timelines.begin());
 }
 
-void StartRecoveryTimeline(History& history, const std::string& uid, api::Time now) {
+void StartRecoveryTimeline(History& history, const std::string& uid, const std::string& cluster_id,
+                           api::Time now) {
   history.recovered_at = now;
   const std::vector<Timeline>& timelines = history.timelines;
   const bool exists = history.old_members.since && !timelines.empty() &&
                       timelines.back().cause == backup_contract::kCauseQuorumRecovery &&
                       api::ParseTime(timelines.back().start) >= history.old_members.since;
-  if (!exists) StartTimeline(history, uid, {.cause = backup_contract::kCauseQuorumRecovery}, now);
+  if (!exists)
+    StartTimeline(history, uid,
+                  {.cause = backup_contract::kCauseQuorumRecovery, .parent_cluster = cluster_id},
+                  now);
 }
 
 std::optional<std::int64_t> RevisionsSince(const std::vector<Timeline>& timelines,

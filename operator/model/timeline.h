@@ -20,6 +20,7 @@ namespace quorate::op::model {
 
 inline constexpr const char* kCauseUndo = "Undo";
 inline constexpr const char* kCauseUndoRecovery = "UndoRecovery";
+inline constexpr const char* kCauseAdoption = "Adoption";  // of outdated PVCs
 
 // On a base backup, which the operator takes automatically: the name of the cluster.
 inline constexpr std::string_view kLabelBaseBackup = "quorate.dev/base-backup";
@@ -43,7 +44,8 @@ std::optional<api::Time> BranchTimeOf(const History& history);
 // Appends `next`, with its ID, parent and start. `uid` is the cluster's.
 void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now);
 // Appends nothing if this recovery has its timeline already: the survivor may need several pods.
-void StartRecoveryTimeline(History& history, const std::string& uid, api::Time now);
+void StartRecoveryTimeline(History& history, const std::string& uid, const std::string& cluster_id,
+                           api::Time now);
 
 // How many revisions a cluster at revision `newest` has written since `revision` of `timeline`. The
 // jump at a restore does not count. nullopt: that point is not a known ancestor.

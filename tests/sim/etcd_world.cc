@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/restored_hash.h"
 #include "proto/diagnostics.pb.h"
 #include "tests/sim/etcd_users.h"
@@ -305,7 +306,7 @@ std::map<std::string, EtcdWorld::Exit> EtcdWorld::Tick() {
   }
   for (const auto& [pod_uid, exit] : exits) processes_.erase(pod_uid);
   for (const auto& cluster : clusters_) {
-    if (HasQuorum(*cluster)) ++cluster->index;
+    if (HasQuorum(*cluster) && !cluster->closed) ++cluster->index;
     if (cluster->leader != 0 && Runs(cluster->id, cluster->leader) && HasQuorum(*cluster)) continue;
     cluster->leader = 0;
     for (const auto& [id, member] : cluster->members) {
@@ -418,6 +419,8 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
     out.set_dbsizequota(kQuotaBytes);
     out.mutable_header()->set_revision(static_cast<std::int64_t>(cluster.index));
     if (space_alarm_) out.add_errors("memberID:1 alarm:NOSPACE ");
+    if (cluster.closed)
+      out.add_errors("memberID:" + std::to_string(kClosedAlarmMember) + " alarm:CLOSED ");
     return {};
   }
   const bool local = path == etcdclient::kMemberList.path &&
@@ -452,7 +455,7 @@ Status EtcdWorld::ServeDatabase(Cluster& cluster, const Method& method, const Me
     return {};
   }
   if (path == etcdclient::kAlarm.path) {
-    return ChangeAlarm(As<etcdserverpb::AlarmRequest>(request),
+    return ChangeAlarm(cluster, As<etcdserverpb::AlarmRequest>(request),
                        As<etcdserverpb::AlarmResponse>(response));
   }
   if (path == etcdclient::kKeySpace.path) {
@@ -476,9 +479,12 @@ Status EtcdWorld::ServeDatabase(Cluster& cluster, const Method& method, const Me
   return Change(cluster, method, request, response);
 }
 
-Status EtcdWorld::ChangeAlarm(const etcdserverpb::AlarmRequest& request,
+Status EtcdWorld::ChangeAlarm(Cluster& cluster, const etcdserverpb::AlarmRequest& request,
                               etcdserverpb::AlarmResponse& response) {
-  if (request.action() == etcdserverpb::AlarmRequest::DEACTIVATE) {
+  response.mutable_header()->set_revision(static_cast<std::int64_t>(cluster.index));
+  if (request.memberid() == kClosedAlarmMember) {
+    cluster.closed = request.action() == etcdserverpb::AlarmRequest::ACTIVATE;
+  } else if (request.action() == etcdserverpb::AlarmRequest::DEACTIVATE) {
     if (percent_of_quota >= 100) Violate("the alarm of a full store was disarmed");
     space_alarm_ = false;
   } else if (space_alarm_) {

@@ -58,6 +58,10 @@ class EtcdWorld final : public EtcdServers {
     space_alarm_ = true;
   }
   bool TakesWrites() const { return !space_alarm_; }
+  // Whether the newest cluster is closed to writes (foundation/base/closed_alarm.h).
+  bool closed() const { return !clusters_.empty() && clusters_.back()->closed; }
+  void set_closed(bool closed) { clusters_.back()->closed = closed; }
+  std::int64_t revision() const { return static_cast<std::int64_t>(clusters_.back()->index); }
 
   std::vector<MemberInfo> members() const override;
   // A member from before the test began: the claim with this uid has its data.
@@ -85,6 +89,7 @@ class EtcdWorld final : public EtcdServers {
     std::uint64_t term = 1;
     std::uint64_t index = 10;
     std::shared_ptr<EtcdUsers> users;
+    bool closed = false;
   };
   struct Data {  // on a volume
     std::uint64_t cluster = 0;
@@ -113,7 +118,7 @@ class EtcdWorld final : public EtcdServers {
   Status ServeDatabase(Cluster& cluster, const etcdclient::Method& method,
                        const google::protobuf::MessageLite& request,
                        google::protobuf::MessageLite& response);
-  Status ChangeAlarm(const etcdserverpb::AlarmRequest& request,
+  Status ChangeAlarm(Cluster& cluster, const etcdserverpb::AlarmRequest& request,
                      etcdserverpb::AlarmResponse& response);
   Status Change(Cluster& cluster, const etcdclient::Method& method,
                 const google::protobuf::MessageLite& request,

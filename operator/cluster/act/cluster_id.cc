@@ -11,6 +11,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/steps.h"
+#include "operator/cluster/plan/last_members.h"
 #include "operator/kube/resource.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
@@ -76,6 +77,7 @@ model::AnnotationChanges RecordRestoredBackup(const Context& context, model::His
     model::Timeline& timeline = history.timelines.back();
     timeline.source = fork.source;
     timeline.source_timeline = fork.source_timeline;
+    timeline.source_cluster = fork.source_cluster;
     timeline.branch_revision = fork.branch_revision;
     timeline.start_revision = fork.start_revision;
   }
@@ -112,6 +114,27 @@ Result<model::VolumeRecord> ReadAdoptedRecord(const Context& context, const std:
   return model::VolumeRecord();
 }
 
+// A cluster without a history of its own continues that of its PVCs.
+model::AnnotationChanges InheritPosition(const Context& context, model::History history,
+                                         const std::string& id) {
+  if (!history.timelines.empty() || history.position != model::PositionRecord()) return {};
+  const plan::View view(context.desired, context.observed, WallSeconds(context));
+  plan::Volumes volumes = plan::OwnVolumes(view);
+  std::erase_if(volumes, [&](const plan::VolumeFacts* volume) {
+    return volume->retained || volume->cluster_id != id || !volume->position;
+  });
+  if (volumes.empty()) return {};
+  const model::VolumePosition& position = *plan::NewestOf(volumes)->position;
+  if (position == model::VolumePosition()) return {};
+  history.timelines = position.timelines;
+  history.position = position.record;
+  if (position.outdated) {
+    model::StartTimeline(history, context.desired.uid(),
+                         {.cause = model::kCauseAdoption, .parent_cluster = id}, view.now());
+  }
+  return model::WriteHistory(history);
+}
+
 }  // namespace
 
 // A cluster that returned to an earlier state is compared first. Until its id is on record, no
@@ -120,7 +143,7 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const std::string id = ToHex(step.cluster_id.value);
   const std::string key(api::kAnnotationClusterId);
-  const model::History history = TRY(model::ReadHistory(cluster));
+  model::History history = TRY(model::ReadHistory(cluster));
   const model::LastRestore& last_restore = history.last_restore;
   // A cluster that returned before its id was on record has no past: the id is that of before.
   const bool returned = last_restore.restore != context.desired.history.last_restore.restore;
@@ -148,8 +171,11 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
   if (!adopted.version.empty()) changes[model::kAnnotationReachedVersion] = adopted.version;
   const auto& bootstrap = context.desired.spec().bootstrap;
   if (step.newborn && bootstrap && bootstrap->restore) {
+    if (cluster.spec.bootstrap && history.position.received.empty())
+      history.position.received = cluster.spec.bootstrap->handover;
     changes.merge(RecordRestoredBackup(context, history));
   }
+  if (!step.newborn) changes.merge(InheritPosition(context, history, id));
   return WriteRecord(context, cluster, changes);
 }
 
@@ -188,7 +214,10 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
                                             api::MemberSelector(context.desired.identity())));
     if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " still exists");
     const api::Time now = WallSeconds(context);
-    model::StartTimeline(history, context.desired.uid(), {.cause = model::kCauseUndoRecovery}, now);
+    model::StartTimeline(history, context.desired.uid(),
+                         {.cause = model::kCauseUndoRecovery,
+                          .parent_cluster = model::RecordedClusterId(context.desired.cluster)},
+                         now);
     history.recovered_at = now;
     changes[std::string(api::kAnnotationRecover)] = std::nullopt;
     changes[std::string(api::kAnnotationUndoRecovery)] = std::nullopt;

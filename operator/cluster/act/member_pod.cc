@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/database_format.h"
 #include "backup/contract/resolution.h"
@@ -71,7 +72,7 @@ Json ServerVariables(const plan::Desired& desired, Start start) {
   if (model::AcceptsBoth(model::EncryptionOf(desired.cluster))) {
     variables.push_back({{"name", "QUORATE_PLAINTEXT_PEERS"}, {"value", "true"}});
   }
-  if (desired.spec().config.read_only) {
+  if (desired.spec().config.read_only || desired.wakes_for_deletion()) {
     variables.push_back({{"name", "QUORATE_READ_ONLY"}, {"value", "true"}});
   }
   if (desired.spec().auth.client_certificate == api::ClientCertificatePolicy::kOptional &&
@@ -149,6 +150,11 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
   const bool in_place = desired.history.order || !desired.history.last_restore.restore.empty();
   if (!in_place && source.newest.value_or(false))
     set(backup_contract::kNewClusterVariable, desired.ns() + "/" + desired.name());
+  if (const auto& bootstrap = desired.spec().bootstrap;
+      !in_place && bootstrap && !bootstrap->handover.empty()) {
+    set(backup_contract::kHandoverVariable, bootstrap->handover);
+    set(backup_contract::kNewClusterUidVariable, desired.uid());
+  }
   // A server from another image may be older, and gets etcd's format, which every release imports.
   if (desired.spec().server == api::ServerKind::kQuorate && container["image"] == desired.reference)
     set(backup_contract::kDatabaseFormatVariable, backup_contract::kQuorateDatabaseFormat);

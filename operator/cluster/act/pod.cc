@@ -62,7 +62,7 @@ Status KeepsItsData(const Context& context, const std::string& member) {
   const auto slot = TRY(context.LiveSlot(member));
   if (!slot || slot->spec.leave) return {};
   const auto cluster = TRY(context.LiveCluster());
-  if (cluster.meta.deleted) return {};
+  if (cluster.meta.deleted || model::HistoryOf(cluster).position.IsHandedOver()) return {};
   return OutOfDate("the PVC of " + member +
                    " is being deleted, and its data would be lost with its pod");
 }
@@ -72,7 +72,7 @@ Status RecordRecovery(const Context& context) {
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   model::History history = TRY(model::ReadHistory(cluster));
-  model::StartRecoveryTimeline(history, cluster.meta.uid, now);
+  model::StartRecoveryTimeline(history, cluster.meta.uid, model::RecordedClusterId(cluster), now);
   TRY(AnnotateCluster(context.kube, cluster, model::WriteHistory(history)));
   return {};
 }

@@ -8,6 +8,8 @@ Status Do(const Context& context, const plan::StartBackup& step) {
   kube::Json backup = context.MakeLabelled(kube::resources::kEtcdBackups, step.backup);
   backup["spec"] = {{"clusterRef", {{"name", context.desired.name()}}},
                     {"storeRef", {{"name", step.store}}}};
+  if (step.closes_for)
+    backup["metadata"]["annotations"][model::kAnnotationClosesFor] = *step.closes_for;
   const auto made = context.kube.Create(kube::resources::kEtcdBackups, backup);
   if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
   return {};

@@ -35,6 +35,10 @@ Status Do(const Context& context, const plan::EndRecovery& step);
 Status Do(const Context& context, const plan::BindApproval& step);
 Status Do(const Context& context, const plan::AbortRestore& step);
 Status Do(const Context& context, const plan::RecordFormerMembers& step);
+// closing.cc
+Status Do(const Context& context, const plan::CloseTimeline& step);
+Status Do(const Context& context, const plan::RecordClosing& step);
+Status Do(const Context& context, const plan::AllowWrites& step);
 // slot.cc
 Status Do(const Context& context, const plan::CreateSlot& step);
 Status Do(const Context& context, const plan::MarkLeaving& step);

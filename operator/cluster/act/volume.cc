@@ -4,6 +4,9 @@
 #include "operator/api/etcd_restore.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/steps.h"
+#include "operator/cluster/act/volume_positions.h"
+#include "operator/cluster/plan/closing.h"
+#include "operator/cluster/plan/last_members.h"
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
 #include "operator/model/restore_record.h"
@@ -41,6 +44,26 @@ bool IsOfLastMember(const Context& context, const plan::RetainVolume& step) {
     return volume.uid == step.uid &&
            model::IsPast(context.desired.history.last_restore, volume.cluster_id);
   });
+}
+
+// The position that a PVC keeps once it is retained; nullopt if it stays as it is.
+std::optional<model::VolumePosition> LastPosition(const plan::View& view, const std::string& uid) {
+  const plan::Volumes volumes = plan::OwnVolumes(view);
+  const auto volume = std::ranges::find(volumes, uid, &plan::VolumeFacts::uid);
+  const plan::Desired& desired = view.desired();
+  if (volume == volumes.end() ||
+      !FollowsCluster(desired.cluster, desired.history, uid, (*volume)->cluster_id))
+    return std::nullopt;
+  const std::optional<model::VolumePosition>& recorded = (*volume)->position;
+  if (recorded && recorded->record.IsHandedOver()) return std::nullopt;
+  model::VolumePosition position = CurrentPosition(desired.history);
+  if (desired.deleted()) return position;
+  const plan::ServerFacts* const server = plan::MostAdvancedServer(view);
+  if (server == nullptr || !recorded || recorded->timelines != position.timelines)
+    return std::nullopt;
+  position.record.closing.reset();
+  position.revision_max = server->revision;
+  return position;
 }
 
 bool IsMemberListed(const etcdserverpb::MemberListResponse& list, const Json& claim,
@@ -83,6 +106,8 @@ Status Do(const Context& context, const plan::BindVolume& step) {
                 {std::string(api::kAnnotationMemberId), ToHex(step.member_id.value)},
                 {std::string(api::kAnnotationEncrypted),
                  model::UsesTls(context.desired.cluster) ? "true" : "false"}};
+  marks[model::kAnnotationPosition] =
+      model::FormatVolumePosition(CurrentPosition(context.desired.history));
   for (const plan::Slot& slot : context.observed.slots) {
     const bool of_etcd = slot.pod && slot.pod->server == api::ServerKind::kEtcd;
     if (slot.object.meta.name == step.slot && of_etcd) {
@@ -100,6 +125,9 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
   // A cluster that is deleted before it has resumed knows less than the PVC.
   if (IsOfLastMember(context, step) && !model::RecordedDefaults(context.desired.cluster).empty())
     marks.update(Json(model::VolumeRecordOf(context.desired.cluster)));
+  if (const auto position =
+          LastPosition(plan::View(context.desired, context.observed, now), step.uid))
+    marks[model::kAnnotationPosition] = model::FormatVolumePosition(*position);
   if (!step.kept_for.empty()) {
     marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
     marks[std::string(api::kAnnotationKeptForName)] = context.desired.history.last_restore.name;
@@ -119,6 +147,8 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
   }
   // The marks that tell this PVC from those of removed members are about to go.
   std::string last = kube::Annotation(*claim, api::kAnnotationLastMember);
+  auto position = model::ParseVolumePosition(kube::Annotation(*claim, model::kAnnotationPosition));
+  if (position && !last.empty() && last != "true") position->outdated = true;
   if (last == kSupersededMark || !kube::Annotation(*claim, api::kAnnotationKeptFor).empty() ||
       kube::Annotation(*claim, api::kAnnotationRetained).empty())
     last = "true";
@@ -131,6 +161,8 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
            {std::string(api::kAnnotationKeptFor), nullptr},
            {std::string(api::kAnnotationKeptForName), nullptr},
            {std::string(api::kAnnotationLastMember), last.empty() ? Json() : Json(last)},
+           {model::kAnnotationPosition,
+            position ? Json(model::FormatVolumePosition(*position)) : Json()},
            {std::string(api::kAnnotationAdopted), since}}}}}});
 }
 

@@ -4,15 +4,22 @@
 #include <string>
 #include <vector>
 
+#include "foundation/base/closed_alarm.h"
 #include "foundation/base/strings.h"
 
 namespace quorate::op::observe {
 namespace {
 
+// A release before 0.6 calls it CORRUPT.
+bool IsClosedAlarm(const std::string& error) {
+  return error.starts_with("memberID:" + std::to_string(kClosedAlarmMember) + " ");
+}
+
 // etcd lists alarms as "memberID:123 alarm:NOSPACE ".
 std::vector<std::string> AlarmsOf(const etcdserverpb::StatusResponse& status) {
   std::vector<std::string> alarms;
   for (const std::string& error : status.errors()) {
+    if (IsClosedAlarm(error)) continue;
     for (const char* alarm : {"NOSPACE", "CORRUPT"}) {
       if (error.find(alarm) == std::string::npos) continue;
       if (std::find(alarms.begin(), alarms.end(), alarm) == alarms.end())
@@ -33,6 +40,7 @@ plan::ServerFacts ServerFactsOf(const etcdserverpb::StatusResponse& status) {
   facts.applied = LogIndex{status.raftappliedindex()};
   facts.learner = status.islearner();
   facts.alarms = AlarmsOf(status);
+  facts.closed = std::any_of(status.errors().begin(), status.errors().end(), IsClosedAlarm);
   facts.revision = status.header().revision();
   facts.store_bytes = status.dbsize();
   if (status.dbsizeinuse() > 0) facts.free_bytes = status.dbsize() - status.dbsizeinuse();

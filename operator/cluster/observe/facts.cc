@@ -195,7 +195,8 @@ model::Timeline ForkIn(const Json& report) {
   return {.branch_revision = number(backup_contract::kBranchRevisionField),
           .source = text(backup_contract::kLocationField),
           .source_timeline = text(backup_contract::kTimelineField),
-          .start_revision = number(backup_contract::kStartRevisionField)};
+          .start_revision = number(backup_contract::kStartRevisionField),
+          .source_cluster = text(backup_contract::kClusterIdField)};
 }
 
 std::string ProblemOf(const Json& pod) {
@@ -319,6 +320,7 @@ plan::VolumeFacts VolumeFactsOf(const Json& claim) {
   facts.kept_since =
       api::ParseTime(facts.retained ? retained : kube::Annotation(claim, api::kAnnotationAdopted));
   facts.kept_for = kube::Annotation(claim, api::kAnnotationKeptFor);
+  facts.position = model::ParseVolumePosition(kube::Annotation(claim, model::kAnnotationPosition));
   facts.encrypted = kube::Annotation(claim, api::kAnnotationEncrypted) == "true";
   facts.server = api::FromWord<api::ServerKind>(kube::Annotation(claim, api::kAnnotationServer))
                      .value_or(api::ServerKind::kQuorate);

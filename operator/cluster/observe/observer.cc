@@ -28,6 +28,7 @@
 #include "operator/kube/pull_secrets.h"
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
+#include "operator/model/tools_release.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::observe {
@@ -308,10 +309,13 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   TRY(FindIdentityFacts(desired, reader, observed));
   observed.fresh_name = FreshName(desired.name(), observed);
   if (desired.deleted() && !ServesForItsLastBackup(observed)) {
-    if (MovesIn(desired)) {  // its members leave the other cluster first
+    // Its members leave the other cluster first, or close their timeline.
+    if (MovesIn(desired) || model::HasToolsOf(desired.spec(), model::kClosingRelease)) {
       AskMembers(desired, reader, observed);
-      ObserveForeignMembers(desired, connect_, cert_store_, options_.patience, observed);
+      observed.last_backup = TRY(FindLastBackup(desired, observed, reader, now));
     }
+    if (MovesIn(desired))
+      ObserveForeignMembers(desired, connect_, cert_store_, options_.patience, observed);
     cert_store_.Forget(desired.uid());
     policies_.Forget(desired.uid());
     authentication_.Forget(desired.uid());
@@ -323,6 +327,8 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   if (MayStillGetItsSecrets(observed)) observed.certificates.due.clear();
   CompareTrustedCas(desired, observed);
   AskMembers(desired, reader, observed);
+  // The members show whether a completed backup is still the final one.
+  observed.last_backup = TRY(FindLastBackup(desired, observed, reader, now));
   observed.tls_problem = FindTlsProblem(desired, observed, now);
   FindFormerClients(desired, cert_store_, RunningMembers(observed), now, observed.former_clients);
   ObserveForeignMembers(desired, connect_, cert_store_, options_.patience, observed);

@@ -8,6 +8,7 @@
 
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
+#include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
@@ -36,6 +37,11 @@ Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desi
     if (backup.meta.deleted || backup.spec.store_ref != store || !belongs(backup)) continue;
     found.phase = backup.status.phase;
     found.problem = backup.status.message;
+    found.running =
+        backup.status.phase == api::BackupPhase::kRunning && backup.status.reason == "Running";
+    found.closes = backup.meta.annotations.contains(model::kAnnotationClosesFor);
+    found.revision = backup.status.revision;
+    found.location = backup.status.location;
     return found;
   }
 }
@@ -59,6 +65,15 @@ UpdateProgress ProgressOf(const plan::View& view) {
     progress.newest_old = std::max(progress.newest_old.value_or(created), created);
   }
   return progress;
+}
+
+// A backup that has closed the timeline stays final until the cluster is reopened.
+bool IsStillFinal(const plan::View& view, const api::EtcdBackup& backup) {
+  if (backup.status.phase != api::BackupPhase::kCompleted) return true;
+  const auto& closing = plan::ClosingOf(view);
+  if (closing) return closing->revision == backup.status.revision;
+  const plan::ServerFacts* const server = plan::MostAdvancedServer(view);
+  return server == nullptr || (server->closed && server->revision == backup.status.revision);
 }
 
 }  // namespace
@@ -97,35 +112,39 @@ Result<std::optional<plan::UnneededBackup>> FindUnneededBackup(const plan::Desir
   return unneeded;
 }
 
-// The final backup of a deleted cluster must be newer than the deletion. The backup before
-// hibernation must be newer than all running pods, and recent unless the pods are already stopping.
+// The final backup of a deleted cluster must be newer than the deletion, and the backup before
+// hibernation newer than all running pods. One that does not close the timeline must also be
+// recent, unless the pods are already stopping.
 Result<plan::PlannedBackup> FindLastBackup(const plan::Desired& desired,
                                            const plan::Observed& observed, kube::Reader& reader,
                                            plan::Time now) {
-  const auto& store = desired.spec().deletion.backup_store_ref;
-  const auto& deleted = desired.cluster.meta.deleted;
-  const bool formed = !model::RecordedClusterId(desired.cluster).empty();
-  if (!store || !formed || (!deleted && desired.spec().replicas != 0)) return plan::PlannedBackup();
-  if (deleted) {
-    return FindByName(desired.name() + "-last", desired, *store, reader,
-                      [&](const api::EtcdBackup& backup) {
-                        return backup.meta.created.value_or(now) >= *deleted;
-                      });
-  }
-  std::optional<plan::Time> newest;
+  const auto stop = model::PlannedStopOf(desired.cluster);
+  if (!stop || !stop->store || desired.history.position.IsHandedOver() ||
+      model::RecordedClusterId(desired.cluster).empty())
+    return plan::PlannedBackup();
+  const api::ObjectMeta& meta = desired.cluster.meta;
+  const bool hibernates = !meta.deleted && stop->handover.empty();
+  std::optional<plan::Time> newest_pod;
   bool stops = false;
   for (const plan::Slot& slot : observed.slots) {
     const bool runs = slot.pod && !slot.pod->terminating;
     stops |= !runs;
-    if (runs) newest = std::max(newest, slot.pod->created);
+    if (runs) newest_pod = std::max(newest_pod, slot.pod->created);
   }
-  if (!newest) return plan::PlannedBackup();  // already hibernated
-  return FindByName(desired.name() + "-sleep", desired, *store, reader,
-                    [&](const api::EtcdBackup& backup) {
-                      if (backup.meta.created.value_or(now) < *newest) return false;
-                      const auto& done = backup.status.completion_time;
-                      return !done || stops || now - *done < kFreshForHibernation;
-                    });
+  if (hibernates && (!newest_pod || desired.history.position.closing)) return plan::PlannedBackup();
+  const auto since = hibernates ? newest_pod : std::max(meta.deleted, meta.created);
+  const plan::View view(desired, observed, now);
+  const auto belongs = [&](const api::EtcdBackup& backup) {
+    if (backup.meta.created.value_or(now) < since) return false;
+    const auto purpose = backup.meta.annotations.find(model::kAnnotationClosesFor);
+    if (purpose != backup.meta.annotations.end())
+      return purpose->second == stop->purpose && IsStillFinal(view, backup);
+    const auto& done = backup.status.completion_time;
+    // The members may have been updated, or found to be alone, since it was created.
+    if (!stop->handover.empty() || (done && view.HasQuorum() && plan::CanClose(view))) return false;
+    return !hibernates || !done || stops || now - *done < kFreshForHibernation;
+  };
+  return FindByName(stop->backup_name, desired, *stop->store, reader, belongs);
 }
 
 }  // namespace quorate::op::observe

@@ -11,6 +11,7 @@
 #include "operator/kube/api_error.h"
 #include "operator/kube/resource.h"
 #include "operator/model/restore_target.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::observe {
 namespace {
@@ -111,6 +112,11 @@ Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube
                                                             : std::nullopt;
   if (!named) return plan::RestoreSource();
   plan::RestoreSource source = TRY(FindRestoreSource(*named, desired.ns(), reader));
+  // An older quoratectl would not wait, and restore whatever the store has now.
+  if (!desired.history.order && !bootstrap->handover.empty() &&
+      !model::HasToolsOf(desired.spec(), model::kClosingRelease)) {
+    source.problem = "spec.bootstrap.handover needs server Quorate with version 0.6.0 or later";
+  }
   source.revision_bump = model::RevisionBumpOf(desired.history.last_restore);
   return source;
 }

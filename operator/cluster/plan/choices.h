@@ -1,7 +1,7 @@
 // Choices: the plans with which a cluster can continue after it has lost its data or its quorum, or
 // when it is created again.
 //
-// They come from the volumes and from the resolver's answers, which are merged but never reordered.
+// They come from the volumes and from the resolver's answers, and ranking.h orders them.
 // The status lists them, and the rules Adopt, Recover and TotalLoss carry out the approved one
 // (approval.h).
 //
@@ -28,9 +28,10 @@ enum class Loss : std::uint8_t {
 };
 std::optional<Loss> LossOf(const View& view);
 
-// Whether there is a loss whose choices depend on the backup stores. Current PVCs resume without
-// them.
-bool NeedsStores(const View& view);
+// The backup stores that the choices depend on. Current PVCs are compared only with the source that
+// spec.bootstrap.restore names.
+enum class StoresToAsk : std::uint8_t { kNone, kNamedSource, kAll };
+StoresToAsk FindStoresToAsk(const View& view);
 bool IsAskingStores(const View& view);
 
 // An election, or an operator that has just started, looks like a loss for a few seconds.

@@ -81,6 +81,11 @@ struct ActionText {
   }
   Text operator()(const DisarmSpaceAlarm&) const { return "disarming the alarm NOSPACE"; }
   Text operator()(const SetQuotas&) const { return "setting the quotas"; }
+  Text operator()(const CloseTimeline&) const { return "closing the timeline"; }
+  Text operator()(const RecordClosing& s) const {
+    return s.closing ? "recording the closing" : "removing the record of the closing";
+  }
+  Text operator()(const AllowWrites&) const { return "allowing writes"; }
   Text operator()(const Defragment& s) const { return "defragmenting " + s.slot; }
   Text operator()(const AllowDowngrade& s) const {
     return "enabling a downgrade to etcd " + s.version;

@@ -230,6 +230,7 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster,
   auto history = model::ReadHistory(cluster);
   if (!history.ok()) desired.history_error = history.error();
   desired.history = history.ok() ? *std::move(history) : model::HistoryOf(cluster);
+  model::StopIfHandedOver(desired.cluster);
   if (model::IsPast(desired.history.last_restore, cluster.status.cluster_id)) {
     desired.cluster.status.full_store = {};  // of the cluster that gave way
   }

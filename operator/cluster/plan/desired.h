@@ -51,6 +51,8 @@ struct Desired {
   // The value of kLabelClusterUid on its objects, which outlives uid().
   std::string identity() const { return api::IdentityOf(cluster); }
   bool deleted() const { return cluster.meta.deleted.has_value(); }
+  // Whether its pods start only for the final backup, and must take no writes.
+  bool wakes_for_deletion() const { return deleted() && spec().replicas == 0; }
 };
 
 // operator_image and default_ids are the settings that the operator was installed with; they

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "backup/contract/closing.h"
+#include "foundation/base/strings.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/model/approval.h"
+#include "operator/model/restore_target.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -11,23 +14,43 @@ namespace {
 // A store that is applied together with the cluster may fail at first.
 constexpr std::int32_t kSeedRetries = 3;
 
-const char* WarningOf(Recency recency) {
+std::optional<Concern> ConcernOf(Recency recency) {
   switch (recency) {
     case Recency::kCurrent:
     case Recency::kUnmarked:
       break;
     case Recency::kContested:
-      return "The PVCs of another cluster with this name may have newer data.";
+      return Concern::kContestedVolumes;
     case Recency::kSuperseded:
-      return "A later cluster with this name has run without them, and may have newer data.";
+      return Concern::kSupersededVolumes;
     case Recency::kReplaced:
-      return "They have writes that an earlier restore or recovery discarded, and lack all later "
-             "ones.";
+      return Concern::kReplacedVolumes;
     case Recency::kRemoved:
-      return "Their members were removed, so the other members or a backup may have newer data. If "
-             "they refuse to start, see docs/troubleshoot/recover-from-volumes.md.";
+      return Concern::kRemovedVolumes;
   }
-  return "";
+  return std::nullopt;
+}
+
+// PVCs that are already adopted stay among the candidates, so that every pass finds the same sets.
+Volumes EarlierVolumes(const View& view) {
+  Volumes candidates = KeptVolumes(view);
+  for (const VolumeFacts* volume : OwnVolumes(view)) {
+    if (!IsPast(view.desired().history.last_restore, volume->cluster_id))
+      candidates.push_back(volume);
+  }
+  return candidates;
+}
+
+// Those whose writes were neither handed over nor given up.
+Volumes VolumesWithOwnWrites(const View& view) {
+  Volumes volumes;
+  for (const VolumeSet& set : FindVolumeSets(view, EarlierVolumes(view))) {
+    const auto& position = set.newest->position;
+    if (set.IsOutdated() || IsUnusedCopy(set) || (position && position->record.IsHandedOver()))
+      continue;
+    volumes.insert(volumes.end(), set.volumes.begin(), set.volumes.end());
+  }
+  return volumes;
 }
 
 }  // namespace
@@ -42,12 +65,22 @@ bool AsksForNewestState(const View& view) {
   return bootstrap && bootstrap->restore && bootstrap->restore->newest == true;
 }
 
+std::optional<std::string> NamedHandover(const View& view) {
+  const auto& bootstrap = view.spec().bootstrap;
+  if (!bootstrap || bootstrap->handover.empty()) return std::nullopt;
+  return bootstrap->handover;
+}
+
 bool HasEarlierData(const View& view) {
   if (view.formed() || !view.observed().slots.empty() || view.desired().deleted()) return false;
   if (view.desired().history.last_restore.source) return false;  // an approved EtcdRestore
   const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
   if (bootstrap.migrate_from || bootstrap.adopt == false) return false;
   const std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  if (const auto requested = RequestedRestore(view)) {
+    if (IsApproved(view, requested->choice.id)) return false;
+    if (sets.empty()) return NeedsApproval(view, requested->choice);
+  }
   if (sets.empty()) return bootstrap.adopt == true && !bootstrap.restore;
   if (FindApprovedSet(view, sets) != nullptr) return true;
   if (sets.front().attached && !AsksForAdoption(view)) return false;  // left to IdentityConflict
@@ -68,6 +101,8 @@ std::optional<std::string> FailureOfSeed(const View& view) {
   const auto& reason = pod->restore.failure_reason;
   const bool lasts = reason == backup_contract::kReasonAmbiguousSource ||
                      reason == backup_contract::kReasonBackupDamaged ||
+                     reason == backup_contract::kReasonHandedOver ||
+                     reason == backup_contract::kReasonHandoverWithdrawn ||
                      (!pod->problem.empty() && pod->restore.restarts >= kSeedRetries);
   return lasts ? reason : std::nullopt;
 }
@@ -80,12 +115,12 @@ bool IsResuming(const View& view) {
   return view.formed() && view.desired().cluster.status.voters == 0 && WasAdopted(view);
 }
 
-// PVCs that are already adopted stay among the candidates, so that every pass finds the same sets.
 std::vector<VolumeSet> EarlierVolumeSets(const View& view) {
-  Volumes candidates = KeptVolumes(view);
-  for (const VolumeFacts* volume : OwnVolumes(view)) {
-    if (!IsPast(view.desired().history.last_restore, volume->cluster_id))
-      candidates.push_back(volume);
+  Volumes candidates = EarlierVolumes(view);
+  if (const auto handover = NamedHandover(view)) {
+    std::erase_if(candidates, [&](const VolumeFacts* volume) {
+      return !volume->position || volume->position->record.received != *handover;
+    });
   }
   return FindVolumeSets(view, candidates);
 }
@@ -102,15 +137,65 @@ const VolumeSet* FindApprovedSet(const View& view, const std::vector<VolumeSet>&
   return nullptr;
 }
 
-api::Choice AdoptionChoice(const View& view, const VolumeSet& set) {
-  api::Choice choice{.id = AdoptionIdOf(view, set),
-                     .action = api::ChoiceAction::kAdopt,
-                     .description = "Resume on the PVCs " + NamesOf(set.volumes) + ".",
-                     .warning = WarningOf(set.recency),
-                     .time = set.until};
+Candidate AdoptionCandidate(const View& view, const VolumeSet& set) {
+  Candidate adoption{{.id = AdoptionIdOf(view, set),
+                      .action = api::ChoiceAction::kAdopt,
+                      .description = "Resume on the PVCs " + NamesOf(set.volumes) + ".",
+                      .time = set.until},
+                     PositionOf(*set.newest)};
+  api::Choice& choice = adoption.choice;
+  if (const auto& position = set.newest->position) {
+    choice.timeline = position->timelines.empty() ? backup_contract::kInitialTimeline
+                                                  : position->timelines.back().id;
+    if (const auto& closing = position->record.closing) {
+      choice.revision = closing->revision;
+      choice.description += " They end at revision " + std::to_string(choice.revision) + ".";
+    }
+  }
   if (set.until && set.recency != Recency::kCurrent)
     choice.description += " Writes after " + api::FormatTime(*set.until) + " are lost.";
-  return choice;
+  if (const auto concern = ConcernOf(set.recency)) adoption.Add(*concern);
+  return adoption;
+}
+
+bool IsUnusedCopy(const VolumeSet& set) {
+  const auto& position = set.newest->position;
+  if (!position || !position->record.closing || !position->record.received.empty()) return false;
+  const std::vector<model::Timeline>& timelines = position->timelines;
+  return timelines.size() == 1 && timelines.front().parent_cluster.empty() &&
+         timelines.front().start_revision == position->record.closing->revision;
+}
+
+bool SourceMayBeNewer(const View& view, const VolumeSet& set) {
+  const std::string& path = view.observed().restore.path;
+  if (path.empty() || NamedHandover(view) || set.attached) return false;
+  const auto& position = set.newest->position;
+  if (!position) return AsksForNewestState(view) && !AsksForAdoption(view);  // only to list it
+  return AsksForNewestState(view) || path.ends_with("latest") ||
+         std::ranges::none_of(position->timelines, [&](const model::Timeline& timeline) {
+           return timeline.source.starts_with(path);
+         });
+}
+
+std::optional<Candidate> RequestedRestore(const View& view) {
+  const RestoreSource& source = view.observed().restore;
+  const std::optional<std::string> handover = NamedHandover(view);
+  if (source.path.empty()) return std::nullopt;
+  if (handover ? !EarlierVolumeSets(view).empty() : AsksForNewestState(view)) return std::nullopt;
+  const Volumes unserved = VolumesWithOwnWrites(view);
+  const std::string what = handover ? "Take handover " + *handover + " of " : "Restore ";
+  Candidate restore{{.action = api::ChoiceAction::kRestore,
+                     .description = what + source.path + " from EtcdBackupStore " +
+                                    source.store_name + ", as spec.bootstrap asks.",
+                     .store = source.store_name,
+                     .path = source.path,
+                     .revision = source.spec.revision,
+                     .time = source.spec.time}};
+  restore.choice.id = model::MakePlanId(
+      view.desired().uid() + " Bootstrap " + source.store_name + " " + source.path + " " +
+      strings::Join(model::RestoreTargetArguments(source.spec), " ") + " " + NamesOf(unserved));
+  if (!unserved.empty()) restore.Add(Concern::kVolumesHaveOwnWrites, NamesOf(unserved));
+  return restore;
 }
 
 }  // namespace quorate::op::plan

@@ -1,6 +1,6 @@
-// HasEarlierData, AdoptionChoice: what a cluster that has not formed yet could start with.
+// HasEarlierData, AdoptionCandidate: what a cluster that has not formed yet could start with.
 //
-// These functions describe the candidates. LossChoices (choices.h) ranks them together with the
+// These functions describe the candidates. RankChoices (ranking.h) ranks them together with the
 // restore points of the backup stores, and the rule Adopt acts on the result.
 //
 // Thread: pure.
@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/last_members.h"
 
 namespace quorate::op::plan {
@@ -17,6 +18,7 @@ namespace quorate::op::plan {
 // What spec.bootstrap asks for.
 bool AsksForAdoption(const View& view);
 bool AsksForNewestState(const View& view);
+std::optional<std::string> NamedHandover(const View& view);
 
 // Whether the cluster must choose its data before it gets a member.
 bool HasEarlierData(const View& view);
@@ -28,13 +30,21 @@ bool HasNeverFormed(const View& view);
 // Whether the cluster resumes on earlier volumes, and has not had a quorum since.
 bool IsResuming(const View& view);
 
-// The sets that could be adopted, the most recent first.
+// The sets that could be adopted, the most recent first. The target of a move adopts only PVCs
+// that have its data.
 std::vector<VolumeSet> EarlierVolumeSets(const View& view);
 // It depends on no store, and stays the same while the PVCs are adopted one by one.
 std::string AdoptionIdOf(const View& view, const VolumeSet& set);
 // The set that the user has approved, as a choice or with an undo; nullptr: none.
 const VolumeSet* FindApprovedSet(const View& view, const std::vector<VolumeSet>& sets);
-// Its warning says what the PVCs themselves show against it.
-api::Choice AdoptionChoice(const View& view, const VolumeSet& set);
+// With the risks that the PVCs themselves show.
+Candidate AdoptionCandidate(const View& view, const VolumeSet& set);
+// Whether the set was closed before its cluster had written anything, as after a trial move.
+bool IsUnusedCopy(const VolumeSet& set);
+// Whether spec.bootstrap.restore may give other data than that which these PVCs were made from.
+bool SourceMayBeNewer(const View& view, const VolumeSet& set);
+// spec.bootstrap.restore as a choice, unless it asks for the newest state, which the resolver
+// lists.
+std::optional<Candidate> RequestedRestore(const View& view);
 
 }  // namespace quorate::op::plan

@@ -35,6 +35,10 @@ struct PlannedBackup {
   std::string name;                       // current or future name; empty if not read
   std::optional<api::BackupPhase> phase;  // nullopt if it does not exist yet
   std::string problem;                    // why it failed or has not started; empty if unknown
+  bool running = false;                   // an attempt has a pod, and has not failed
+  bool closes = false;                    // that pod closes the timeline first
+  std::int64_t revision = 0;
+  std::string location{};
 
   bool operator==(const PlannedBackup&) const = default;
 };

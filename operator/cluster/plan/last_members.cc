@@ -6,6 +6,8 @@
 #include <map>
 #include <tuple>
 
+#include "operator/cluster/plan/older_data.h"
+
 namespace quorate::op::plan {
 namespace {
 
@@ -44,6 +46,7 @@ Recency RecencyOf(const Volumes& volumes) {
 VolumeSet MakeVolumeSet(const View& view, const Volumes& of_one_cluster) {
   VolumeSet set{LastMembersAmong(of_one_cluster)};
   set.recency = RecencyOf(set.volumes);
+  set.newest = NewestOf(set.volumes);
   const Volumes own = OwnVolumes(view);
   for (const VolumeFacts* volume : set.volumes) {
     set.until = std::max(set.until, volume->kept_since);
@@ -53,15 +56,27 @@ VolumeSet MakeVolumeSet(const View& view, const Volumes& of_one_cluster) {
   return set;
 }
 
+backup_contract::Order CompareSets(const VolumeSet& first, const VolumeSet& second) {
+  const backup_contract::Position one = PositionOf(*first.newest);
+  const backup_contract::Position other = PositionOf(*second.newest);
+  return one.known() && other.known() ? Compare(one, other) : GuessOrder(first.until, second.until);
+}
+
 // The marks of a set know nothing of the clusters that came after it.
 Recency RecencyAmong(const VolumeSet& set, const std::vector<VolumeSet>& all) {
   if (set.IsOutdated()) return set.recency;
   Recency recency = set.recency;
   for (const VolumeSet& other : all) {
     if (&other == &set || (set.attached && !other.attached)) continue;
-    const bool dated = set.until && other.until;
-    if (dated && other.until > set.until) return Recency::kSuperseded;
-    if (other.recency <= set.recency && !(dated && other.until < set.until))
+    const backup_contract::Order order = CompareSets(set, other);
+    if (order == backup_contract::Order::kContains) continue;
+    // PVCs that were given up may have more than a cluster that was restored to an earlier state.
+    const backup_contract::Position position = PositionOf(*other.newest);
+    const bool came_later = DescendsFrom(position, PositionOf(*set.newest));
+    const bool is_given_up = other.IsOutdated() && position.known() && !came_later;
+    if (order == backup_contract::Order::kContained && !(is_given_up && set.newest->position))
+      return Recency::kSuperseded;
+    if (other.recency <= set.recency || (came_later && other.recency != Recency::kSuperseded))
       recency = Recency::kContested;
   }
   return recency;
@@ -89,6 +104,28 @@ bool WasAdopted(const View& view) {
          std::ranges::any_of(view.observed().slots, [](const Slot& slot) {
            return slot.volume && !slot.volume->retained && slot.volume->kept_since;
          });
+}
+
+backup_contract::Position PositionOf(const VolumeFacts& volume) {
+  return volume.position ? model::PositionOf(*volume.position, volume.cluster_id)
+                         : backup_contract::Position();
+}
+
+bool DescendsFrom(const backup_contract::Position& copy, const backup_contract::Position& other) {
+  return other.known() && std::ranges::count(copy.spans, other.spans.front().timeline,
+                                             &backup_contract::Span::timeline) > 0;
+}
+
+const VolumeFacts* NewestOf(const Volumes& volumes) {
+  const VolumeFacts* newest = volumes.front();
+  for (const VolumeFacts* volume : volumes) {
+    const backup_contract::Position position = PositionOf(*volume);
+    const backup_contract::Position best = PositionOf(*newest);
+    if (Contains(position, best) ||
+        (!Contains(best, position) && position.revision_max > best.revision_max))
+      newest = volume;
+  }
+  return newest;
 }
 
 std::vector<VolumeSet> FindVolumeSets(const View& view, const Volumes& candidates) {

@@ -25,6 +25,13 @@ Volumes KeptVolumes(const View& view);
 // Whether this EtcdCluster has taken over the objects or the PVCs of an earlier one.
 bool WasAdopted(const View& view);
 
+// Unknown for a PVC of a release before 0.6.
+backup_contract::Position PositionOf(const VolumeFacts& volume);
+// Whether the timeline of `other` is that of `copy`, or one that it has inherited writes from.
+bool DescendsFrom(const backup_contract::Position& copy, const backup_contract::Position& other);
+// The volume with the most advanced position. REQUIRES: there is a volume.
+const VolumeFacts* NewestOf(const Volumes& volumes);
+
 // What the PVCs show about the age of their data.
 enum class Recency : std::uint8_t {
   kCurrent,     // of the last members of the last cluster
@@ -38,8 +45,9 @@ enum class Recency : std::uint8_t {
 struct VolumeSet {
   Volumes volumes;  // sorted by name; never empty
   Recency recency = Recency::kCurrent;
-  std::optional<Time> until{};  // when they were retained; nullopt: some were not
-  bool attached = false;        // this EtcdCluster already uses one of them
+  std::optional<Time> until{};          // when they were retained; nullopt: some were not
+  bool attached = false;                // this EtcdCluster already uses one of them
+  const VolumeFacts* newest = nullptr;  // the one with the most advanced position
 
   bool IsOutdated() const { return recency >= Recency::kSuperseded; }
 };

@@ -18,11 +18,13 @@
 #include "foundation/base/unfit_reason.h"
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_member.h"
+#include "operator/cluster/plan/closing_facts.h"
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/cluster/plan/image_facts.h"
 #include "operator/cluster/plan/restore_facts.h"
 #include "operator/cluster/plan/space_facts.h"
+#include "operator/cluster/plan/volume_facts.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
@@ -75,40 +77,6 @@ struct PodFacts {
   bool operator==(const PodFacts&) const = default;
 };
 
-struct VolumeFacts {
-  std::string name;
-  std::string uid;
-  std::string member;  // its member label
-  bool bound = false;
-  bool lost = false;         // phase Lost: the volume behind the claim is gone
-  bool never_bound = false;  // no volume was ever bound to the claim, so it holds no data
-  bool terminating = false;
-  bool node_gone = false;          // the volume is tied to a node that no longer exists
-  bool no_usable_node = false;     // no ready node can attach it, as in a zone without nodes
-  std::string cluster_id;          // annotation, hex; "": not assigned to a member yet
-  std::string member_id;           // annotation, hex
-  bool retained = false;           // kept on purpose after its member was removed
-  std::optional<Time> kept_since;  // the same, also if it was adopted afterwards
-  std::string kept_for;            // UID of the EtcdRestore that its cluster gave way to; "": none
-  bool encrypted = false;          // its member speaks TLS with the others
-  std::string problem;             // why it cannot be bound; "": none known
-  bool binds_at_once = false;      // not bound yet, but its class does not wait for a pod
-  std::string storage_class;       // "": none
-  api::Quantity asked;             // the size in its spec
-  api::Quantity present;           // the size that the volume has; "": not known
-  std::optional<bool> can_grow;  // its class allows it; read only while spec.storage asks for more
-  std::optional<Time> resize_pending_since;  // its file system waits for the node since then
-  std::string resize_problem;                // why it does not grow; "": none known
-  api::ServerKind server = api::ServerKind::kQuorate;  // which program's data it holds
-  std::string identity;                                // its label kLabelClusterUid
-  std::string origin;        // the namespace in which its member ran; "": not known
-  bool last_member = false;  // its member belonged to the cluster when that was deleted
-  bool removed = false;      // its member had left before
-  bool superseded = false;   // it was a last member, but a later cluster has started without it
-
-  bool operator==(const VolumeFacts&) const = default;
-};
-
 // The answer of a member's own server in this pass. Absent: it did not answer.
 struct ServerFacts {
   MemberId id;
@@ -133,6 +101,7 @@ struct ServerFacts {
   // then if volumes may grow by themselves.
   std::optional<std::int64_t> disk_free_bytes;
   std::optional<std::int64_t> disk_total_bytes;
+  bool closed = false;  // to writes, for a planned stop
 
   bool operator==(const ServerFacts&) const = default;
 };
@@ -277,9 +246,10 @@ struct Observed {
   // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
   PlannedBackup update_backup;
   std::optional<UnneededBackup> unneeded_backup;
-  // Read only while the cluster is to end or to sleep and spec.deletion.backupStoreRef is set.
+  // Read only while a planned stop needs a final backup.
   PlannedBackup last_backup;
   LossFacts loss;
+  ClosingFacts closing;
   WindowFacts window;
   FleetFacts fleet;
   std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members

@@ -8,10 +8,7 @@ namespace {
 // For a rule that stops members, which any later rule would start again.
 template <Rule StopMembers>
 Verdict Alone(const View& view) {
-  Verdict verdict = StopMembers(view);
-  if (verdict && verdict->Is<Waiting>()) verdict->outcome = WaitingExclusively();
-  if (verdict && verdict->Is<WaitingForUser>()) verdict->outcome = Blocked();
-  return verdict;
+  return Exclusively(StopMembers(view));
 }
 
 // What the user asked of the whole cluster overrides everything below. Deletion comes first, so
@@ -30,7 +27,7 @@ Verdict IdentityRules(const View& view) {
 // Members need their Services and certificates, also to be stopped in order. A hibernated cluster,
 // and one with a doubtful source, gets no members.
 Verdict PrerequisiteRules(const View& view) {
-  return AskInOrder(view, {Surroundings, Alone<Hibernate>, CheckDataSource});
+  return AskInOrder(view, {Surroundings, Reopen, HandOver, Alone<Hibernate>, CheckDataSource});
 }
 
 // A membership change that has begun ends before another begins. A recovery or restore goes before

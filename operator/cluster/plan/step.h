@@ -17,6 +17,7 @@
 #include "foundation/base/ids.h"
 #include "operator/api/enums.h"
 #include "operator/api/values.h"
+#include "operator/cluster/plan/closing_steps.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/model/history.h"
 
@@ -51,6 +52,7 @@ struct StartBackup {
   static constexpr std::string_view kName = "StartBackup";
   std::string backup;  // its name
   std::string store;
+  std::optional<std::string> closes_for{};  // the purpose of the stop, if it closes the timeline
 };
 // Deletes such a backup, which has not started.
 struct CancelBackup {
@@ -284,6 +286,6 @@ using Step =
                  CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
                  CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
                  SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AbortRestore,
-                 BindApproval, SetQuotas>;
+                 BindApproval, SetQuotas, CloseTimeline, RecordClosing, AllowWrites>;
 
 }  // namespace quorate::op::plan

@@ -11,6 +11,7 @@
 #include "operator/api/release.h"
 #include "operator/cluster/plan/auto_grow.h"
 #include "operator/cluster/plan/choices.h"
+#include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/full_store.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/quotas.h"
@@ -72,7 +73,8 @@ bool IsBusy(const View& view, const plan::Plan& plan, bool operation_runs) {
     case Operation::kBlocked:
       return false;
     case Operation::kHibernate:
-      return plan.Is<plan::Step>() || !plan.member.empty();
+      return plan.Is<plan::Step>() || !plan.member.empty() || plan::IsStoringClosing(view) ||
+             plan::AsksToReopen(view) || (view.spec().handover && !plan::IsHandedOver(view));
     default:
       return true;
   }
@@ -401,11 +403,9 @@ const char* WhyNotReady(const View& view, const plan::Plan& plan, const Findings
 
 void SetServing(const View& view, const plan::Plan& plan, const Findings& found, Conditions& out) {
   if (found.ready) {
-    out.Set(
-        "Ready", true, found.hibernating ? "Hibernated" : "AllMembersReady",
-        found.hibernating
-            ? "spec.replicas is 0: the pods are stopped, and the members and their data are kept"
-            : "all members are voters and are responding");
+    out.Set("Ready", true, found.hibernating ? "Hibernated" : "AllMembersReady",
+            found.hibernating ? plan::DescribeHibernation(view)
+                              : "all members are voters and are responding");
   } else {
     out.Set("Ready", false, WhyNotReady(view, plan, found), found.sentence);
   }
@@ -508,6 +508,7 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   status.backup = backups.last;
   status.choices = plan::ListChoices(view, plan);
   status.history = cluster.status.history;
+  if (const auto& closing = plan::ClosingOf(view)) status.closed_revision = closing->revision;
   status.volume_size = VolumeSizeOf(view);
   status.reached = NextReached(view);
   status.fleet = observed.fleet.part;

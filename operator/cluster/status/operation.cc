@@ -10,6 +10,7 @@
 
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/cluster_identity.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/rules/rules.h"
 #include "operator/cluster/plan/server_kind.h"
@@ -172,10 +173,12 @@ class OperationFinder {
     if (plan_.operation == Operation::kRestore) return OperationType::kRestore;
     if (view_.MovesIn()) return OperationType::kMigrate;
     const auto& bootstrap = view_.spec().bootstrap;
-    if (!view_.formed() && bootstrap && bootstrap->restore && !TakesStep<plan::AdoptVolume>()) {
+    const bool adopts = TakesStep<plan::AdoptVolume>() ||
+                        (TakesStep<plan::LatchClusterId>() && plan::HasEarlierData(view_));
+    if (!view_.formed() && bootstrap && bootstrap->restore && !adopts) {
       return OperationType::kRestore;
     }
-    if (api::AwaitsAdoption(view_.desired().cluster) || TakesStep<plan::AdoptVolume>() ||
+    if (api::AwaitsAdoption(view_.desired().cluster) || adopts ||
         (!view_.formed() && bootstrap && bootstrap->adopt.value_or(false))) {
       return OperationType::kAdopt;
     }

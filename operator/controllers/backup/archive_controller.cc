@@ -14,6 +14,7 @@
 #include "operator/controllers/backup/store_secrets.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -131,7 +132,11 @@ Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster&
   // A cluster that has lost all members briefly looks as if it were bootstrapping. Its pod is kept,
   // because only the pod knows where the archive ends.
   const bool bootstrapping = !exists && cluster.status.plan.operation == api::Operation::kBootstrap;
-  const bool runs = !cluster.meta.deleted && cluster.spec.replicas > 0 &&
+  // Closed members wait for the archive to catch up.
+  const auto closing = model::HistoryOf(cluster).position.closing;
+  const bool is_awaited = closing && !closing->stored.has_value() &&
+                          status::IsTrue(cluster.status.conditions, "Available");
+  const bool runs = ((!cluster.meta.deleted && cluster.spec.replicas > 0) || is_awaited) &&
                     !cluster.status.cluster_id.empty() && !bootstrapping;
   if (!runs) return std::optional<Json>();
   const std::string& name = cluster.spec.archive->store_ref.name;

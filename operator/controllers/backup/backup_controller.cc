@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
 #include "foundation/base/check.h"
@@ -65,7 +66,8 @@ std::string VersionOf(const api::EtcdCluster& cluster, const std::string& member
 std::string TroubleOf(const api::EtcdCluster& cluster) {
   const std::string name = "EtcdCluster " + cluster.meta.name;
   // Until its last backup is complete, its members run on.
-  const bool runs = cluster.spec.deletion.backup_store_ref && cluster.status.replicas > 0;
+  const auto stop = model::PlannedStopOf(cluster);
+  const bool runs = stop && stop->store && cluster.status.replicas > 0;
   if (cluster.spec.replicas == 0 && !runs) {
     return name + " is hibernated (spec.replicas is 0); scale it up to take a backup";
   }
@@ -244,6 +246,12 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
   }
   const std::string returns_to = kube::Annotation(request.owner, kAnnotationReturnsTo);
   if (!returns_to.empty()) request.environment[contract::kReturnsToVariable] = returns_to;
+  // The stop may have been cancelled since the backup was created.
+  const auto stop = model::PlannedStopOf(cluster);
+  if (stop && stop->purpose == kube::Annotation(request.owner, model::kAnnotationClosesFor)) {
+    request.environment[contract::kFinalVariable] = "true";
+    if (!stop->handover.empty()) request.environment[contract::kHandoverVariable] = stop->handover;
+  }
   return runner_.StartPod(request.owner, MakeJobPod(request, *sources.store));
 }
 

@@ -74,6 +74,9 @@ Json ManifestOfCluster(const api::EtcdCluster& written) {
     spec.storage.auto_grow.reset();
   }
   spec.bootstrap.reset();
+  // What has stopped this cluster must not stop the next one.
+  spec.handover.reset();
+  if (spec.replicas == 0) spec.replicas = cluster.status.voters;
   Json manifest = ManifestOf(resources::kEtcdClusters, api::ToJson(cluster));
   if (const auto record = model::AccountRecordOf(cluster); record.has_deletions()) {
     manifest["metadata"]["annotations"][model::kAnnotationAccounts] =

@@ -98,13 +98,18 @@ Result<std::optional<Json>> ApplyClusterStatus(kube::Client& live, const api::Et
   return std::move(applied).error();
 }
 
-// Removes what the CRDs of 0.4 reject, if `error` is such a rejection. Returns whether the status
-// has changed.
+// Removes what the CRDs of 0.5 reject, or else those of 0.4, if `error` is such a rejection.
+// Returns whether the status has changed.
 bool FitOlderCrds(const Error& error, api::ClusterStatus& status) {
   // Server-side apply does not prune unknown fields. It fails, and only the text gives the cause.
   const bool lacks_field = error.message.find("field not declared in schema") != std::string::npos;
   if (!lacks_field && kube::ReasonOf(error) != kube::Reason::kInvalid) return false;
   const api::ClusterStatus rejected = status;
+  status.closed_revision.reset();
+  std::erase_if(status.choices,
+                [](const api::Choice& one) { return one.action == api::ChoiceAction::kReopen; });
+  for (api::Choice& choice : status.choices) choice.risks.clear();
+  if (status != rejected) return true;
   // The choices after Adopt go too, so that none of them looks like the best one. The message still
   // has the ID of the first.
   status.choices.erase(
@@ -149,7 +154,8 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
       metrics_(metrics),
       options_(std::move(options)),
       backups_(cached, clock),
-      losses_(cached, {live, cached, events, options_.image, options_.user_ids}) {}
+      losses_(cached, {live, cached, events, options_.image, options_.user_ids}),
+      closings_(cached, {live, cached, events, options_.image, options_.user_ids}) {}
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
@@ -157,6 +163,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
     RunUpkeep(live_, cached_, events_, ref, nullptr, /*is_valid=*/false);
     metrics_.ForgetCluster(ref.ns, ref.name);
     losses_.Forget(ref);
+    closings_.Forget(ref);
     return Requeue{};
   }
   if (!object.ok()) return object.error();
@@ -197,6 +204,7 @@ Result<ClusterController::Pass> ClusterController::Begin(api::EtcdCluster cluste
   Pass pass;
   FleetCluster read = TRY(ReadClusterOfFleet(cached_, std::move(cluster)));
   pass.cluster = std::move(read.cluster);
+  model::StopIfHandedOver(pass.cluster);
   pass.desired = TRY(plan::MakeDesired(pass.cluster, options_.image, options_.user_ids));
   pass.observed.fleet = std::move(read.fleet);
   return pass;
@@ -210,6 +218,7 @@ Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   TRY(ForgetManagedSource(cached_, pass.desired, observed));
   observed.data_source = TRY(FindDataSourceFacts(cached_, pass.desired, observed));
   observed.loss = TRY(losses_.Observe(plan::View(pass.desired, observed, Now()), reader));
+  observed.closing = TRY(closings_.Observe(plan::View(pass.desired, observed, Now())));
   pass.observed = std::move(observed);
   pass.plan = plan::MakePlan(pass.desired, pass.observed, Now());
   return {};
@@ -342,7 +351,7 @@ Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
   api::EtcdCluster told = cluster;
   told.status = status;
   auto applied = ApplyClusterStatus(live_, told, from_cache);
-  if (!applied.ok() && FitOlderCrds(applied.error(), told.status)) {
+  while (!applied.ok() && FitOlderCrds(applied.error(), told.status)) {
     if (told.status == cluster.status) return {};
     applied = ApplyClusterStatus(live_, told, from_cache);
   }

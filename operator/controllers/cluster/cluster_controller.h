@@ -15,6 +15,7 @@
 #include "operator/cluster/status/cluster_status.h"
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/controllers/backup/backup_index.h"
+#include "operator/controllers/cluster/closing_observer.h"
 #include "operator/controllers/cluster/cluster_world.h"
 #include "operator/controllers/cluster/loss_observer.h"
 #include "operator/kube/client.h"
@@ -82,6 +83,7 @@ class ClusterController : public runtime::Reconciler {
   const Options options_;
   backup::BackupIndex backups_;
   LossObserver losses_;
+  ClosingObserver closings_;
 };
 
 }  // namespace quorate::op::controllers::cluster

@@ -9,7 +9,7 @@
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/rules/failed_restore.h"
-#include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/cluster/cluster_stores.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
@@ -23,31 +23,14 @@ using backup_contract::Resolution;
 using kube::Json;
 namespace resources = kube::resources;
 
-// On the pod: as a label the cluster's name, and as an annotation Question::digest.
-constexpr const char* kLabelResolves = "quorate.dev/resolves";
 constexpr std::chrono::minutes kAskAgainAfter{1};
 // After this, the other choices are offered with a warning.
 constexpr std::chrono::minutes kAnswerTimeout{1};
+// A store that is applied together with the cluster may be created a moment after it.
+constexpr std::chrono::seconds kStoreArrivalTime{10};
 
 std::string ResolverSelector(const api::EtcdCluster& cluster) {
   return std::string(kLabelResolves) + "=" + cluster.meta.name;
-}
-
-// Every store that the cluster writes to, has written to, or was restored from.
-Result<std::set<std::string>> StoresOfCluster(kube::Reader& cached, const api::EtcdCluster& cluster,
-                                              const std::vector<api::EtcdBackup>& backups) {
-  std::set<std::string> stores;
-  const auto add = [&](const auto& spec) {
-    stores.insert(spec.store_ref.name);
-    if (spec.copy_store_ref) stores.insert(spec.copy_store_ref->name);
-  };
-  if (cluster.spec.archive) add(*cluster.spec.archive);
-  for (const api::EtcdBackup& backup : backups) add(backup.spec);
-  for (const auto& schedule : TRY(backup::ListSchedulesOf(cached, cluster))) add(schedule.spec);
-  const auto& bootstrap = cluster.spec.bootstrap;
-  if (bootstrap && bootstrap->restore && bootstrap->restore->store_ref)
-    stores.insert(bootstrap->restore->store_ref->name);
-  return stores;
 }
 
 std::string OwnFolder(const plan::View& view) {
@@ -95,7 +78,7 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
   const api::EtcdCluster& cluster = view.desired().cluster;
   const kube::ObjectRef ref{cluster.meta.namespace_name, cluster.meta.name};
   plan::LossFacts facts;
-  const bool needs_stores = plan::NeedsStores(view);
+  const bool needs_stores = plan::FindStoresToAsk(view) != plan::StoresToAsk::kNone;
   if (needs_stores || plan::IsRestoreFailing(view)) {
     facts.restores = TRY(ListOfCluster<api::EtcdRestore>(
         reader, resources::kEtcdRestores, cluster.meta.namespace_name, cluster.meta.name));
@@ -127,14 +110,20 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
     const auto store =
         TRY(kube::FindObject(cached_, resources::kEtcdBackupStores, {ref.ns, subject.store}));
     if (!store) {
-      // It may be applied after the cluster.
-      if (!of_source && (plan::HasNeverFormed(view) || plan::IsResuming(view)))
-        facts.stores.push_back({subject.store, NoAnswer("NoAnswer", "it does not exist")});
+      const bool is_only = plan::FindStoresToAsk(view) == plan::StoresToAsk::kNamedSource;
+      if (is_only && cluster.meta.created > view.now() - kStoreArrivalTime) {
+        facts.stores.push_back({subject.store, std::nullopt, of_source});
+      } else if (is_only ||
+                 (!of_source && (plan::HasNeverFormed(view) || plan::IsResuming(view)))) {
+        facts.stores.push_back(
+            {subject.store, NoAnswer("NoAnswer", "it does not exist"), of_source});
+      }
       continue;
     }
-    const std::string digest = api::ShortHash(DumpJson(Json::array(
-        {cluster.meta.uid, store->value("spec", Json()), view.desired().history.sequence,
-         cluster.status.backup.archived_revision, backups.size(), finished, subject.folder})));
+    const std::string digest = api::ShortHash(DumpJson(
+        Json::array({cluster.meta.uid, store->value("spec", Json()),
+                     view.desired().history.sequence, cluster.status.backup.archived_revision,
+                     backups.size(), finished, subject.folder, subject.as_new_cluster})));
     Question& question = (*questions)[subject.pod];
     if (question.digest != digest) question = {digest, view.now()};
     TRY(Ask(view, subject, question));
@@ -149,14 +138,25 @@ Result<std::vector<LossObserver::Subject>> LossObserver::FindSubjects(
   const auto pod_name = [&](const std::string& suffix) {
     return api::TruncatedName(cluster.meta.name + suffix, api::kObjectNameBytesMax);
   };
-  const std::string uids = KnowsItsFolders(view, backups) ? api::UidsOf(cluster) : "";
-  std::vector<Subject> subjects;
-  for (const std::string& store : TRY(StoresOfCluster(cached_, cluster, backups)))
-    subjects.push_back({pod_name("-resolve-" + store), store, OwnFolder(view), uids});
   const plan::RestoreSource& source = view.observed().restore;
   const std::string folder = ClusterFolderOf(source.path);
-  if (plan::HasNeverFormed(view) && !folder.empty() && folder != OwnFolder(view))
-    subjects.push_back({pod_name("-source-resolve"), source.store_name, folder});
+  const std::vector<std::string> parts = strings::Split(source.path, '/');
+  const bool names_uid = plan::AsksForNewestState(view) && parts.size() == 3;
+  Subject named{pod_name("-source-resolve"), source.store_name, folder, names_uid ? parts[2] : ""};
+  if (plan::FindStoresToAsk(view) == plan::StoresToAsk::kNamedSource) return std::vector{named};
+
+  std::set<std::string> stores = TRY(StoresWrittenBy(cached_, cluster, backups));
+  const auto& bootstrap = cluster.spec.bootstrap;
+  if (bootstrap && bootstrap->restore && bootstrap->restore->store_ref)
+    stores.insert(bootstrap->restore->store_ref->name);
+  const std::string uids = KnowsItsFolders(view, backups) ? api::UidsOf(cluster) : "";
+  const bool is_new = plan::HasNeverFormed(view);
+  std::vector<Subject> subjects;
+  subjects.reserve(stores.size() + 1);
+  for (const std::string& store : stores)
+    subjects.push_back({pod_name("-resolve-" + store), store, OwnFolder(view), uids, is_new});
+  named.as_new_cluster = !names_uid;
+  if (is_new && !folder.empty() && folder != OwnFolder(view)) subjects.push_back(named);
   return subjects;
 }
 
@@ -173,8 +173,11 @@ Status LossObserver::Ask(const plan::View& view, const Subject& subject, Questio
     spec.command = {backup_contract::kResolveCommand, subject.folder};
     if (!subject.uids.empty())
       spec.environment[backup_contract::kClusterUidsVariable] = subject.uids;
-    if (subject.folder != OwnFolder(view))
+    if (subject.as_new_cluster)
       spec.environment[backup_contract::kNewClusterVariable] = OwnFolder(view);
+    const auto handover = plan::NamedHandover(view);
+    if (handover && subject.as_new_cluster && subject.folder == view.observed().restore.path)
+      spec.environment[backup_contract::kHandoverVariable] = *handover;
     // The annotations of a re-created cluster may be older than the store's timelines.
     if (!plan::IsResuming(view)) backup::AddTimelines(cluster, spec);
     spec.labels[kLabelResolves] = cluster.meta.name;
@@ -200,6 +203,7 @@ Status LossObserver::Ask(const plan::View& view, const Subject& subject, Questio
 Status LossObserver::DeleteJobs(const api::EtcdCluster& cluster) {
   for (const kube::ObjectPtr& pod : TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
                                                      ResolverSelector(cluster)))) {
+    if (kube::Annotation(*pod, kLabelResolves).empty()) continue;  // see ClosingObserver
     const backup::Job job = TRY(jobs_.FindCached(cluster.meta, kube::Name(*pod)));
     TRY(jobs_.Delete(job));
   }

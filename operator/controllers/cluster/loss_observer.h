@@ -25,7 +25,8 @@ class LossObserver {
   LossObserver(kube::Reader& cached, backup::JobRunner jobs)
       : cached_(cached), jobs_(std::move(jobs)) {}
 
-  // Empty unless the cluster has a loss (plan::NeedsStores). `reader` is used for the EtcdRestores.
+  // Empty unless the cluster has a loss (plan::FindStoresToAsk). `reader` is used for the
+  // EtcdRestores.
   Result<plan::LossFacts> Observe(const plan::View& view, kube::Reader& reader);
   void Forget(const kube::ObjectRef& cluster);
 
@@ -35,6 +36,8 @@ class LossObserver {
     std::string store;
     std::string folder;
     std::string uids{};  // empty: every cluster that has had the folder's name
+    bool as_new_cluster =
+        false;  // answer as the restore of a new cluster with our name would choose
   };
   struct Question {
     std::string digest;  // of everything that would change the answer

@@ -5,6 +5,7 @@
 
 #include "foundation/base/log.h"
 #include "operator/api/json.h"
+#include "operator/cluster/act/volume_positions.h"
 #include "operator/controllers/backup/store_finalizer.h"
 #include "operator/controllers/cluster/uninstall_guard.h"
 #include "operator/controllers/cluster/volume_protection.h"
@@ -51,6 +52,8 @@ std::vector<api::Violation> RunUpkeep(kube::Client& live, kube::Reader& cached,
   if (!cluster->spec.paused) {
     note(UpdateInheritedMetadata(live, cached, *cluster), "spec.inheritedMetadata",
          "cannot update all objects");
+    note(act::RepairVolumePositions(live, cached, *cluster), "spec.storage",
+         "cannot record the timeline on the PVCs");
   }
   return failures;
 }

@@ -40,7 +40,8 @@ bool IsClusterReady(const api::EtcdCluster& cluster) {
 // Whether the cluster is still restarting or replacing members, or is unhealthy afterwards. A
 // cluster that is waiting for something else, such as its maintenance window, lets others update.
 bool NeedsTurn(const api::EtcdCluster& cluster) {
-  if (cluster.meta.deleted || cluster.spec.replicas == 0) return false;
+  if (cluster.meta.deleted || cluster.spec.replicas == 0 || cluster.status.closed_revision)
+    return false;
   if (!cluster.status.update.failed.empty()) return true;  // it was rolled back
   if (cluster.status.plan.operation != api::Operation::kNone) return true;
   if (std::ranges::any_of(cluster.status.update.tasks, &api::TaskAdmission::admitted)) return true;

@@ -60,8 +60,8 @@ TEST_F(TimelineTest, ARecoveryHasOneTimelineHoweverOftenItsPodIsCreated) {
   model::History history;
   for (const unsigned recoveries : {1U, 2U}) {
     history.old_members.since = Later();
-    model::StartRecoveryTimeline(history, "uid-1", Later());
-    model::StartRecoveryTimeline(history, "uid-1", Later());
+    model::StartRecoveryTimeline(history, "uid-1", "c1", Later());
+    model::StartRecoveryTimeline(history, "uid-1", "c1", Later());
     EXPECT_EQ(history.timelines.size(), recoveries);
   }
 }

@@ -57,7 +57,9 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
     return kAdopt.Stop("the cluster is to adopt the PVCs of an earlier one", obstacle);
   }
   const VolumeFacts& first = *volumes.front();
-  const std::string why = "the cluster is adopting the data of an earlier cluster with this name";
+  std::string why = "the cluster is adopting the data of an earlier cluster with this name";
+  if (!first.position && AsksForNewestState(view))
+    why += "; its PVCs have no position, so they cannot be compared with spec.bootstrap.restore";
   const std::vector<std::string> then = {"LatchClusterId " + first.cluster_id};
   if (MayTakeIdentityOf(view, first))
     return kAdopt.Act(RecordIdentity{first.identity}, "", why, then);
@@ -70,13 +72,21 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
                     "the volumes are adopted; the cluster ID is " + ToHex(id.value) + " again");
 }
 
-bool NeedsNoApproval(const View& view, const api::Choice& first) {
-  if (!first.warning.empty()) return false;
+// The manifest that names the newest state does not ask to give up current PVCs that were in use.
+bool IsAskedFor(const View& view, const std::vector<VolumeSet>& sets, const api::Choice& first) {
   if (first.action == api::ChoiceAction::kAdopt) return AsksForAdoption(view);
+  if (!sets.empty() && sets.front().recency == Recency::kCurrent && !IsUnusedCopy(sets.front()))
+    return false;
   return AsksForNewestState(view) && first.store == view.observed().restore.store_name;
 }
 
 Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
+  if (sets.empty() && NamedHandover(view)) {
+    return OfferChoices(view,
+                        kAdopt.Stop("an earlier cluster with this name has left data that the "
+                                    "handover lacks (spec.bootstrap.adopt: false ignores it)",
+                                    ""));
+  }
   if (sets.empty()) {
     Plan stop = kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
                             "such a PVC, or spec.bootstrap.adopt to be false");
@@ -122,13 +132,10 @@ Verdict Adopt(const View& view) {
   if (const auto& order = view.desired().history.order)
     return kAdopt.Wait<WaitingExclusively>("", "a restore is approved",
                                            "EtcdRestore " + order->name + " to start");
-  if (Verdict restore = TotalLoss(view)) {
-    if (restore->Is<Waiting>()) restore->outcome = WaitingExclusively();
-    if (restore->Is<WaitingForUser>()) restore->outcome = Blocked();
-    return restore;
-  }
+  if (Verdict restore = TotalLoss(view)) return Exclusively(std::move(restore));
   const std::vector<api::Choice> choices = LossChoices(view);
-  if (!choices.empty() && NeedsNoApproval(view, choices.front())) {
+  if (!choices.empty() && !NeedsApproval(view, choices.front()) &&
+      IsAskedFor(view, sets, choices.front())) {
     for (const VolumeSet& set : sets) {
       if (AdoptionIdOf(view, set) == choices.front().id) return TakeOver(view, set.volumes);
     }

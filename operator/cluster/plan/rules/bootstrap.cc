@@ -19,6 +19,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "operator/cluster/plan/addresses.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/member_spec.h"
@@ -141,10 +142,15 @@ Verdict GiveRoom(const View& view, const MemberView& seed) {
                      seed.name + " cannot start, and the spec requests a larger volume"));
 }
 
+bool AwaitsHandover(const View& view, const PodFacts& pod) {
+  return NamedHandover(view) && pod.phase == PodPhase::kPending && pod.problem.empty() &&
+         pod.restored_backup.empty();
+}
+
 // The pod has the store's settings in its spec, so restarting its container repeats the failure.
 bool FailsWithOldStore(const View& view, const PodFacts& pod) {
-  return !pod.problem.empty() && !pod.terminating && !pod.store_digest.empty() &&
-         pod.store_digest != view.observed().restore.store_digest;
+  return (!pod.problem.empty() || AwaitsHandover(view, pod)) && !pod.terminating &&
+         !pod.store_digest.empty() && pod.store_digest != view.observed().restore.store_digest;
 }
 
 std::string SourceOfSeed(const PodFacts& pod) {
@@ -201,6 +207,11 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
                           "the spec changed before the cluster was bootstrapped, and " + name +
                               " is not responding, so its pod is recreated",
                           {"CreatePod " + name});
+  }
+  if (AwaitsHandover(view, *pod) && !pod->terminating) {
+    return kBootstrap.Wait("", "the cluster is the target of a move",
+                           "handover " + view.spec().bootstrap->handover + " of " +
+                               view.observed().restore.path + " to be offered and restored");
   }
   if (pod->terminating || seed.server() == nullptr || seed.server()->cluster_id.value == 0) {
     return kBootstrap.WaitBriefly(view, name, name + " is bootstrapping the cluster",

@@ -1,15 +1,15 @@
-// Finalize: clean up after a deleted cluster. If spec.deletion.backupStoreRef asks for it, the
-// members serve on until a last backup is complete; a sleeping cluster wakes for it. Then pods go
-// first, then the volumes as the reclaim policy says (a claim that never had a volume always goes),
-// then the slots, then the finalizer. Members are not removed from the member list one by one:
-// there is no cluster left to protect, and a member that cannot be removed must not block the
-// deletion. Only where the members of another cluster go on without ours, ours leave the list first
-// (LeaveSourceCluster).
+// Finalize: clean up after a deleted cluster. Its timeline is closed first (planned_stop.h), with a
+// final backup if spec.deletion.backupStoreRef asks for one; a hibernated cluster wakes for that.
+// The pods go next, then the volumes as the reclaim policy says (a claim that never had a volume
+// always goes), then the slots, then the finalizer. Members are not removed from the member list
+// one by one: there is no cluster left to protect, and a member that cannot be removed must not
+// block the deletion. Only where the members of another cluster go on without ours, ours leave the
+// list first (LeaveSourceCluster).
 //
 // Foreground deletion, as Argo CD does it, deletes the slots before this rule runs. Their volumes
 // are then strays of this cluster and are treated the same way.
 #include "operator/cluster/plan/rules/migration.h"
-#include "operator/cluster/plan/rules/planned_backup.h"
+#include "operator/cluster/plan/rules/planned_stop.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -74,13 +74,14 @@ Verdict Finalize(const View& view) {
     return kFinalize.Wait("", "the cluster is being deleted, and cleanup is complete",
                           "the API server to remove the object");
   }
-  if (Verdict backup = AwaitFinalBackup(view, kFinalize, "the cluster is being deleted"))
-    return backup;
+  const std::string why = "the cluster is being deleted";
+  if (Verdict closing = AwaitClosing(view, kFinalize, why)) return closing;
   if (Verdict out = LeaveSourceCluster(view)) return out;
   if (const PodFacts* pod = AnyRunningPod(view)) {
     return kFinalize.Act(DeletePod{pod->name, pod->uid}, pod->name,
                          "the cluster is being deleted; its pods are stopped first");
   }
+  if (Verdict offer = AwaitStores(view, kFinalize, why)) return offer;
   if (const PodFacts* pod = AnyPod(view)) {
     return kFinalize.Wait(pod->name, "the cluster is being deleted; its pods are stopped first",
                           "pod " + pod->name + " to terminate");

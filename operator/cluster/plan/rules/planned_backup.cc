@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "operator/cluster/plan/closing.h"
+
 namespace quorate::op::plan {
 namespace {
 
@@ -21,7 +23,8 @@ bool IsNamespaceDeletion(const View& view) {
 }
 
 // Appended to the message about a backup that has a problem.
-std::string HowToSkipBackup(const View& view) {
+std::string HowToSkipBackup(const View& view, const model::PlannedStop& stop) {
+  if (!stop.handover.empty()) return "; to abort the move, remove spec.handover";
   return "; to continue without it: kubectl -n " + view.desired().ns() + " patch etcdcluster " +
          view.desired().name() +
          R"( --type=merge -p '{"spec":{"deletion":{"backupStoreRef":null}}}')";
@@ -42,8 +45,9 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
                     const BackupFirst& change) {
   if (backup.name.empty()) return std::nullopt;
   if (!backup.phase) {
-    return WaitIfRefused(view, plans.Act(StartBackup{backup.name, change.store}, change.member,
-                                         change.why + "; a backup is taken first", change.then));
+    return WaitIfRefused(
+        view, plans.Act(StartBackup{backup.name, change.store, change.closes_for}, change.member,
+                        change.why + "; a backup is taken first", change.then));
   }
   const std::string problem = backup.problem.empty() ? "" : ": " + backup.problem;
   switch (*backup.phase) {
@@ -64,22 +68,30 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
       api::WaitReason::kBackup);
 }
 
-Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why) {
-  const auto& store = view.spec().deletion.backup_store_ref;
+Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why,
+                         const model::PlannedStop& stop) {
   const PlannedBackup& backup = view.observed().last_backup;
-  if (!store || backup.name.empty() || IsNamespaceDeletion(view)) return std::nullopt;
-  Verdict wait = AwaitBackup(
-      view, plans, backup,
-      {.store = store->name, .member = "", .why = why, .then = {"DeletePod for each member"}});
-  if (!wait || wait->step()) return wait;
+  if (!stop.store || backup.name.empty() || IsNamespaceDeletion(view)) return std::nullopt;
+  BackupFirst change{
+      .store = stop.store->name, .member = "", .why = why, .then = {"DeletePod for each member"}};
+  if (CanClose(view)) change.closes_for = stop.purpose;
+  Verdict wait = AwaitBackup(view, plans, backup, change);
+  if (!wait) return wait;
+  if (!CanClose(view)) wait->reason += "; " + DescribeClosing(view);
+  if (wait->step()) return wait;
   const bool foreground = IsForegroundDeletion(view);
-  if (Verdict pod = foreground ? std::nullopt : RecreatePod(view); pod && pod->step()) return pod;
+  if (Verdict pod = foreground ? std::nullopt : RecreatePod(view); pod && pod->step()) {
+    // Only voters are behind the client Service.
+    auto* create = std::get_if<CreatePod>(&std::get<Step>(pod->outcome));
+    if (create != nullptr && view.desired().wakes_for_deletion()) create->role = "learner";
+    return pod;
+  }
   if (foreground) {
     wait->reason +=
         "; this is a foreground deletion, so Kubernetes stops the members before the backup";
   }
   const bool troubled = foreground || !backup.problem.empty() || !view.HasQuorum();
-  if (wait->NeedsUser() || troubled) wait->waiting_for += HowToSkipBackup(view);
+  if (wait->NeedsUser() || troubled) wait->waiting_for += HowToSkipBackup(view, stop);
   if (wait->Is<Waiting>() && troubled && IsLate(view, plans)) wait->outcome = WaitingForUser();
   return wait;
 }

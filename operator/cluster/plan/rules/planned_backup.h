@@ -15,6 +15,7 @@ struct BackupFirst {
   std::string member;             // empty if the change affects the whole cluster
   std::string why;                // describes the change
   std::vector<std::string> then;  // the steps after the backup
+  std::optional<std::string> closes_for{};
 };
 
 // Starts the backup and waits for it. Returns nullopt if it has completed or none is due. If it has
@@ -22,9 +23,10 @@ struct BackupFirst {
 Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBackup& backup,
                     const BackupFirst& change);
 
-// The final backup of a cluster that is being deleted or hibernated (spec.deletion.backupStoreRef).
+// The final backup of a cluster that is being deleted, hibernated or handed over.
 // Until it completes, missing pods are recreated, because a backup needs a quorum. Returns nullopt
 // if it has completed, none is configured, or the whole namespace is being deleted.
-Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why);
+Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why,
+                         const model::PlannedStop& stop);
 
 }  // namespace quorate::op::plan

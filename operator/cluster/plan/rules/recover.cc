@@ -12,6 +12,7 @@
 
 #include "operator/api/names.h"
 #include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
@@ -29,7 +30,7 @@ constexpr PlanMaker kRecover{kRule, api::Operation::kRecover};
 bool MayRecoverAutomatically(const View& view, const api::Choice& recovery) {
   if (view.spec().repair.quorum_loss != api::Automation::kAuto) return false;
   // A restore would lose less, so the user has to choose.
-  if (recovery.discarded_revisions != 0) return false;
+  if (recovery.discarded_revisions != 0 || NeedsApproval(view, recovery)) return false;
   // The members of a source cluster may be serving without ours, and none of ours can tell.
   const auto& bootstrap = view.spec().bootstrap;
   const bool migrated = bootstrap && bootstrap->migrate_from;

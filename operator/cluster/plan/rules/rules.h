@@ -26,6 +26,8 @@ Verdict Adopt(const View& view);
 Verdict IdentityConflict(const View& view);
 Verdict UndoRecovery(const View& view);
 Verdict Surroundings(const View& view);
+Verdict Reopen(const View& view);
+Verdict HandOver(const View& view);
 Verdict Hibernate(const View& view);
 Verdict CheckDataSource(const View& view);
 Verdict FinishInFlight(const View& view);

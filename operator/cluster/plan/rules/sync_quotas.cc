@@ -11,8 +11,8 @@ Verdict SyncQuotas(const View& view) {
   const std::optional<QuotaFacts>& facts = view.observed().quotas;
   if (!facts || !view.HasQuorum() || view.spec().config.read_only) return std::nullopt;
   const bool rejects_writes = std::ranges::any_of(view.members(), [](const MemberView& member) {
-    return member.server() != nullptr &&
-           (member.server()->read_only || !member.server()->alarms.empty());
+    return member.server() != nullptr && (member.server()->read_only || member.server()->closed ||
+                                          !member.server()->alarms.empty());
   });
   const Result<std::string> wanted = WantedQuotas(view);
   if (rejects_writes || !wanted.ok() || *wanted == facts->settings) return std::nullopt;

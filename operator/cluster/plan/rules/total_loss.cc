@@ -11,6 +11,7 @@
 #include "foundation/base/bytes.h"
 #include "operator/api/truncated_name.h"
 #include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -49,14 +50,7 @@ bool MayRestoreAutomatically(const View& view, const api::Choice& first) {
   if (view.spec().repair.total_loss != api::Automation::kAuto || view.voters() == 0) return false;
   if (view.desired().cluster.status.backup.last_verified_name.empty()) return false;
   if (view.desired().history.last_restore.name == AutomaticRestoreName(view)) return false;
-  for (const StoreAnswer& answer : view.observed().loss.stores) {
-    const auto& obstacle = answer.resolution->obstacle;
-    const bool may_recover = obstacle &&
-                             obstacle->reason != backup_contract::kReasonBackupDamaged &&
-                             obstacle->reason != backup_contract::kReasonBucketNotFound;
-    if (may_recover && first.discarded_revisions != 0) return false;
-    if (answer.store == first.store && answer.resolution->points.front().abandoned) return false;
-  }
+  if (NeedsApproval(view, first)) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     if (!view.IsVoter(member)) return true;
     return FindEvidence(view, member).cause == Cause::kDataGone && member.unhealthy_since &&

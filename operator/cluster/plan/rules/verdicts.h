@@ -114,6 +114,13 @@ inline Verdict WaitIfRefused(const View& view, Verdict verdict) {
   return verdict;
 }
 
+// Makes a wait one during which no other rule acts.
+inline Verdict Exclusively(Verdict verdict) {
+  if (verdict && verdict->Is<Waiting>()) verdict->outcome = WaitingExclusively();
+  if (verdict && verdict->Is<WaitingForUser>()) verdict->outcome = Blocked();
+  return verdict;
+}
+
 // Whether `plan` is the more important one of two waits for a person to read. Lost quorum comes
 // first, then refused steps; waits that hold up nothing come last.
 inline bool IsMoreUrgent(const Plan& plan, const Plan& other) {

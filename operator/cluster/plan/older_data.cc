@@ -1,0 +1,38 @@
+#include "operator/cluster/plan/older_data.h"
+
+#include <chrono>
+
+#include "operator/cluster/plan/last_members.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::plan {
+
+bool MayLackItsTimelines(const View& view) {
+  return model::TimelinesOf(view.desired().cluster, view.desired().history).empty() &&
+         WasAdopted(view);
+}
+
+bool SeemsNewer(const api::Choice& choice, const api::Choice& other) {
+  // The archiver and the operator have different clocks.
+  constexpr std::chrono::seconds kClockSkew{10};
+  if (choice.discarded_revisions && other.discarded_revisions)
+    return choice.discarded_revisions < other.discarded_revisions;
+  if (other.action == api::ChoiceAction::kRecover) return choice.discarded_revisions.has_value();
+  if (other.action == api::ChoiceAction::kAdopt)
+    return other.time && choice.time > *other.time + kClockSkew;
+  return choice.time > other.time;
+}
+
+bool SeemsNewer(const VolumeFacts& volume, const api::Choice& restore) {
+  // The time of the retention is rounded down.
+  return volume.kept_since && *volume.kept_since + std::chrono::seconds(1) > restore.time;
+}
+
+backup_contract::Order GuessOrder(const std::optional<Time>& first,
+                                  const std::optional<Time>& second) {
+  using backup_contract::Order;
+  if (!first || !second || first == second) return Order::kUnknown;
+  return first > second ? Order::kContains : Order::kContained;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,28 @@
+// OlderData: guesses about copies that have no position.
+//
+// Releases before 0.6 record none on their PVCs, and their resolver reports none. These functions
+// keep the behaviour of those releases, which went by clocks and revision numbers. No other file of
+// the planner ranks data by them.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+
+#include "backup/contract/position.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::plan {
+
+// Whether the cluster may have adopted PVCs that did not say which timeline they are on.
+bool MayLackItsTimelines(const View& view);
+
+// Whether `choice` seems to have more than `other`.
+bool SeemsNewer(const api::Choice& choice, const api::Choice& other);
+// Whether a retained PVC seems to have writes that the restore lacks.
+bool SeemsNewer(const VolumeFacts& volume, const api::Choice& restore);
+// Compares the PVCs of two clusters by the times at which they were retained.
+backup_contract::Order GuessOrder(const std::optional<Time>& first,
+                                  const std::optional<Time>& second);
+
+}  // namespace quorate::op::plan

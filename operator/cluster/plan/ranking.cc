@@ -1,0 +1,323 @@
+#include "operator/cluster/plan/ranking.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "foundation/base/bytes.h"
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/candidate.h"
+#include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/older_data.h"
+#include "operator/cluster/plan/rules/recovery.h"
+#include "operator/cluster/plan/undo.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::plan {
+namespace {
+
+using api::Choice;
+using api::ChoiceAction;
+using backup_contract::Order;
+using Candidates = std::vector<Candidate>;
+
+constexpr std::size_t kRestoreChoicesMax = 8;
+constexpr std::size_t kAdoptionChoicesMax = 4;
+
+bool IsNewerCopy(const Candidate& copy, const Candidate& other) {
+  if (!copy.position.known() || !other.position.known())
+    return SeemsNewer(copy.choice, other.choice);
+  return Compare(copy.position, other.position) == Order::kContains;
+}
+
+// A copy that was given up, or that has failed, comes late however much it has.
+bool RanksAbove(const Candidate& copy, const Candidate& other) {
+  const bool is_sound = copy.choice.risks.empty();
+  return is_sound == other.choice.risks.empty() ? IsNewerCopy(copy, other) : is_sound;
+}
+
+Concern ConcernOf(const backup_contract::Obstacle& obstacle) {
+  namespace contract = backup_contract;
+  const std::string& reason = obstacle.reason;
+  if (reason == contract::kReasonAmbiguousSource) return Concern::kForkInStore;
+  if (reason == contract::kReasonHandedOver || reason == contract::kReasonHandoverWithdrawn)
+    return Concern::kHandedOver;
+  const bool is_gone =
+      reason == contract::kReasonBackupDamaged || reason == contract::kReasonBucketNotFound;
+  return is_gone ? Concern::kDamagedStore : Concern::kUnreadableStore;
+}
+
+void NoteObstacle(const StoreAnswer& answer, Candidate& candidate) {
+  if (const auto& obstacle = answer.resolution->obstacle) {
+    candidate.Add(ConcernOf(*obstacle), answer.store,
+                  "(" + obstacle->reason + "): " + obstacle->message);
+  }
+}
+
+// The newest revision of the current timeline that was ever stored. The status remembers it for a
+// store that cannot be read.
+std::int64_t NewestStoredRevision(const View& view) {
+  const api::LastBackupStatus& known = view.desired().cluster.status.backup;
+  const auto branched = model::BranchTimeOf(view.desired().history);
+  const auto if_current = [&](const std::optional<Time>& time, std::int64_t revision) {
+    return time && time >= branched ? revision : 0;
+  };
+  std::int64_t newest =
+      std::max(if_current(known.last_successful_time, known.last_successful_revision),
+               if_current(known.latest_recoverable_time, known.archived_revision));
+  for (const StoreAnswer& answer : view.observed().loss.stores) {
+    newest = std::max(newest, answer.resolution->newest_revision);
+  }
+  return newest;
+}
+
+// When the cluster stopped serving; nullopt: this EtcdCluster has not seen that.
+std::optional<Time> OutageTime(const View& view) {
+  const api::ClusterStatus& status = view.desired().cluster.status;
+  const auto available = std::ranges::find(status.conditions, "Available", &api::Condition::type);
+  if (status.voters == 0 || available == status.conditions.end() ||
+      available->status != api::ConditionStatus::kFalse)
+    return std::nullopt;
+  return available->last_transition;
+}
+
+std::string DescribeLostWrites(const View& view, const std::optional<api::PreciseTime>& kept) {
+  if (!kept) return "All later writes are lost.";
+  const Time from = std::chrono::floor<std::chrono::seconds>(*kept);
+  const std::optional<Time> outage = OutageTime(view);
+  if (!outage || *outage <= from) return "Writes after " + api::FormatTime(from) + " are lost.";
+  return "Writes between " + api::FormatTime(from) + " and the outage at " +
+         api::FormatTime(*outage) + " are lost.";
+}
+
+// Revisions that are further apart have a restore between them.
+std::optional<std::int64_t> RevisionsBetween(std::int64_t revision, std::int64_t newest) {
+  const std::int64_t count = newest - revision;
+  return count >= 0 && count < model::kRevisionBumpMin / 2 ? std::optional(count) : std::nullopt;
+}
+
+std::optional<std::int64_t> CountDiscarded(const View& view,
+                                           const backup_contract::RestorePoint& point,
+                                           std::int64_t newest) {
+  if (HasNeverFormed(view) || !point.side.empty()) return std::nullopt;
+  const auto timelines = model::TimelinesOf(view.desired().cluster, view.desired().history);
+  if (MayLackItsTimelines(view))
+    return point.abandoned ? std::nullopt : RevisionsBetween(point.revision, newest);
+  return model::RevisionsSince(timelines, newest, point.timeline, point.revision);
+}
+
+bool MayLackOwnWrites(const View& view, const backup_contract::RestorePoint& point) {
+  return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
+    const auto& own = answer.resolution->points;
+    return !answer.of_source && !own.empty() && !Contains(point.position, own.front().position);
+  });
+}
+
+Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
+                           const backup_contract::RestorePoint& point, std::int64_t newest) {
+  Choice choice{.action = ChoiceAction::kRestore,
+                .store = answer.store,
+                .path = point.location,
+                .timeline = point.timeline,
+                .revision = point.revision,
+                .time = api::ParsePreciseTime(point.time),
+                .discarded_revisions = CountDiscarded(view, point, newest),
+                .side = point.side};
+  choice.description = "Restore revision " + std::to_string(point.revision) +
+                       " from EtcdBackupStore " + answer.store + " (base backup " + point.location +
+                       "). " + DescribeLostWrites(view, choice.time);
+  const auto source = MakeStartRestore("", choice).source;
+  Candidate candidate{std::move(choice), point.position};
+  if (answer.of_source && MayLackOwnWrites(view, point))
+    candidate.Add(Concern::kOwnBackupsMayBeNewer);
+  if (point.abandoned) candidate.Add(Concern::kAbandoned);
+  for (const api::EtcdRestore& restore : view.observed().loss.restores) {
+    if (restore.status.phase == api::RestorePhase::kFailed && restore.spec.source == source)
+      candidate.Add(Concern::kFailedBefore, restore.meta.name);
+  }
+  return candidate;
+}
+
+// Merges the resolver's answers, and keeps the order of each.
+Candidates RestoreCandidates(const View& view, std::int64_t newest) {
+  Candidates all;
+  if (view.MovesIn()) return all;  // the members of the source cluster may need ours
+  for (const StoreAnswer& answer : view.observed().loss.stores) {
+    std::ptrdiff_t place = 0;
+    for (const backup_contract::RestorePoint& point : answer.resolution->points) {
+      Candidate next = RestoreCandidate(view, answer, point, newest);
+      const auto is_same = [&](const Candidate& listed) {
+        return MakeStartRestore("", listed.choice).source ==
+               MakeStartRestore("", next.choice).source;
+      };
+      if (const auto listed = std::ranges::find_if(all, is_same); listed != all.end()) {
+        if (listed->choice.side.empty()) listed->choice.side = point.side;
+        continue;
+      }
+      while (place < std::ssize(all) && !RanksAbove(next, *(all.begin() + place))) ++place;
+      all.insert(all.begin() + place++, std::move(next));
+    }
+  }
+  all.resize(std::min(all.size(), kRestoreChoicesMax));
+  return all;
+}
+
+Choice RecoveryChoice(const View& view, const MemberView& survivor, std::int64_t newest) {
+  const std::int64_t revision = survivor.server()->revision;
+  return {.action = ChoiceAction::kRecover,
+          .description = "Recover from " + survivor.name + ", which has revision " +
+                         std::to_string(revision) +
+                         ". Writes that it had not received are lost. All volumes are retained, "
+                         "and clients that watch or cache must be restarted.",
+          .member = survivor.name,
+          .timeline = model::CurrentTimelineId(view.desired().history),
+          .revision = revision,
+          .discarded_revisions = RevisionsBetween(revision, newest)};
+}
+
+// On a tie the survivor wins, because it also has the newest users and leases.
+void InsertSurvivor(const View& view, Choice choice, Candidates& all) {
+  Candidate recovery{std::move(choice)};
+  if (!MayLackItsTimelines(view)) {
+    recovery.position =
+        backup_contract::MakePosition(view.desired().history.timelines, recovery.choice.timeline,
+                                      ToHex(view.cluster_id().value), recovery.choice.revision);
+  }
+  const auto place = std::ranges::find_if_not(
+      all, [&](const Candidate& restore) { return RanksAbove(restore, recovery); });
+  all.insert(place, std::move(recovery));
+}
+
+// A restore that has failed is listed late, although its cause may have gone.
+void NoteNewerChoices(Candidates& all) {
+  for (auto one = all.begin(); one != all.end(); ++one) {
+    const auto newer = std::find_if(one + 1, all.end(), [&](const Candidate& later) {
+      // Only the writes of the current timeline are counted.
+      return later.choice.discarded_revisions && one->choice.discarded_revisions &&
+             IsNewerCopy(later, *one);
+    });
+    if (newer != all.end())
+      one->Add(Concern::kLaterChoiceIsNewer, std::to_string(newer->choice.revision));
+  }
+}
+
+bool MayHaveMore(const VolumeFacts& volume, const Candidate& restore) {
+  const backup_contract::Position position = PositionOf(volume);
+  if (!position.known() || !restore.position.known())
+    return !volume.retained || SeemsNewer(volume, restore.choice);
+  if (Contains(restore.position, position)) return false;
+  if (!volume.retained || volume.last_member) return true;
+  // A cluster has gone on without the volume. That is settled, unless the restore is from before.
+  return Compare(position, restore.position) != Order::kDiverged ||
+         (!volume.superseded && DescendsFrom(position, restore.position));
+}
+
+void NoteNewerVolumes(const View& view, Loss loss, Candidate& restore) {
+  Volumes newer = OwnVolumes(view);
+  std::ranges::copy(KeptVolumes(view), std::back_inserter(newer));
+  std::erase_if(newer, [&](const VolumeFacts* volume) {
+    if (volume->member_id.empty() || volume->lost || volume->terminating) return true;
+    if (IsPast(view.desired().history.last_restore, volume->cluster_id)) return true;
+    return (!volume->retained && loss != Loss::kRecreated) || !MayHaveMore(*volume, restore);
+  });
+  if (!newer.empty()) restore.Add(Concern::kVolumesMayBeNewer, NamesOf(newer));
+}
+
+// What the user must know whichever copy is taken.
+void NoteCommonRisks(const View& view, Loss loss, const QuorumAssessment& quorum, Candidate& copy) {
+  if (!quorum.machines.empty()) copy.Add(Concern::kMachinesMayRun, quorum.machines);
+  if (loss == Loss::kQuorum && quorum.survivor == nullptr) copy.Add(Concern::kUnusableVolumes);
+  if (loss == Loss::kFailedRestore && CountUndoVolumes(view) > 0) {
+    if (const auto obstacle = ObstacleToUndoRestore(view))
+      copy.Add(Concern::kUndoIsImpossible, *obstacle);
+  }
+  if (const auto handover = NamedHandover(view); handover && loss == Loss::kFailedBootstrap)
+    copy.Add(Concern::kSourceMayRun, *handover);
+  for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, copy);
+}
+
+// Compares current PVCs with the source that the manifest names. Returns whether they are behind.
+bool CompareWithSource(const View& view, const StoreAnswer& answer, Candidate& adoption,
+                       Candidates& restores) {
+  const backup_contract::Resolution& source = *answer.resolution;
+  // A cluster resumes without its own store. Another cluster may have stopped for a move.
+  const bool is_unread = source.obstacle && source.newest_revision == 0 && source.points.empty() &&
+                         ConcernOf(*source.obstacle) == Concern::kUnreadableStore;
+  if (is_unread && answer.of_source && adoption.position.known()) NoteObstacle(answer, adoption);
+  const Order order = Compare(adoption.position, source.newest);
+  if (order != Order::kContained && order != Order::kDiverged) return false;
+  // A copy whose source still runs is a cluster of its own.
+  if (!source.has_stopped && !DescendsFrom(source.newest, adoption.position)) return false;
+  const std::string& path = view.observed().restore.path;
+  adoption.Add(Concern::kSourceIsNewer, path, std::to_string(source.newest.revision()));
+  if (order == Order::kDiverged && !restores.empty()) {
+    adoption.choice.side = view.desired().ns() + "/" + view.desired().name();
+    if (restores.front().choice.side.empty()) restores.front().choice.side = path;
+  }
+  return true;
+}
+
+// Outdated PVCs come after the restores, however much they have: they were given up.
+void InsertAdoptions(const View& view, Candidates& all) {
+  std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  sets.resize(std::min(sets.size(), kAdoptionChoicesMax));
+  std::ptrdiff_t place = 0;
+  for (const VolumeSet& set : sets) {
+    Candidate adoption = AdoptionCandidate(view, set);
+    const bool is_current = set.recency == Recency::kCurrent;
+    bool is_behind = !is_current && std::ranges::any_of(all, [&](const Candidate& other) {
+      return other.choice.action == ChoiceAction::kRestore && IsNewerCopy(other, adoption);
+    });
+    if (is_behind) adoption.Add(Concern::kStoreMayBeNewer);
+    for (const StoreAnswer& answer : view.observed().loss.stores) {
+      if (is_current) {
+        is_behind |= CompareWithSource(view, answer, adoption, all);
+      } else {
+        NoteObstacle(answer, adoption);
+      }
+    }
+    if (is_behind || set.IsOutdated()) place = std::ssize(all);
+    all.insert(all.begin() + place++, std::move(adoption));
+  }
+}
+
+}  // namespace
+
+std::vector<Choice> RankChoices(const View& view, Loss loss) {
+  const QuorumAssessment quorum = AssessQuorum(view);
+  const MemberView* const survivor = loss == Loss::kQuorum ? quorum.survivor : nullptr;
+  const std::int64_t newest =
+      std::max(NewestStoredRevision(view), survivor ? survivor->server()->revision : 0);
+  Candidates all = RestoreCandidates(view, newest);
+  if (survivor != nullptr) InsertSurvivor(view, RecoveryChoice(view, *survivor, newest), all);
+  NoteNewerChoices(all);
+  const bool can_undo = loss == Loss::kFailedRestore && !ObstacleToUndoRestore(view);
+  for (Candidate& copy : all) {
+    if (copy.choice.action == ChoiceAction::kRestore) NoteNewerVolumes(view, loss, copy);
+    NoteCommonRisks(view, loss, quorum, copy);
+    copy.choice.undoable = can_undo;
+  }
+  if (loss == Loss::kRecreated) {
+    InsertAdoptions(view, all);
+    if (auto requested = RequestedRestore(view)) all.push_back(*std::move(requested));
+  }
+  std::vector<Choice> choices;
+  if (can_undo) {
+    choices.push_back({.action = ChoiceAction::kUndo,
+                       .description = "Go back to the volumes from before EtcdRestore " +
+                                      view.desired().history.last_restore.name + ".",
+                       .discarded_revisions = 0});
+  }
+  for (Candidate& copy : all) choices.push_back(ToChoice(std::move(copy)));
+  for (Choice& choice : choices) {
+    if (choice.id.empty()) choice.id = PlanIdOf(view, choice);
+  }
+  return choices;
+}
+
+std::string StoreWarnings(const View& view) {
+  Candidate none;
+  for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, none);
+  return ToChoice(std::move(none)).warning;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,164 @@
+#include "operator/controllers/cluster/closing_observer.h"
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
+#include "operator/api/json.h"
+#include "operator/api/truncated_name.h"
+#include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/closing.h"
+#include "operator/controllers/cluster/cluster_stores.h"
+#include "operator/controllers/listing.h"
+#include "operator/model/served_spec.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers::cluster {
+namespace {
+
+using plan::ClosingJob;
+
+constexpr std::chrono::seconds kOfferRetryPause{5};
+constexpr std::chrono::minutes kPodStartTimeMax{1};
+constexpr std::chrono::minutes kClosingJobTimeMax{2};
+constexpr std::chrono::seconds kHandoverAnswerAgeMax{30};
+// Once the target has the data, a forgotten source may wait for months.
+constexpr std::chrono::hours kReceiptAgeMax{1};
+
+std::string NameFolder(const plan::View& view) {
+  return view.desired().ns() + "/" + view.desired().name();
+}
+
+ClosingJob StateOfJob(const std::string& store, const backup::Job& job, api::Time now) {
+  if (job.As<backup::JobSucceeded>()) return {store, ClosingJob::State::kDone};
+  if (const auto* failed = job.As<backup::JobFailed>())
+    return {store, ClosingJob::State::kFailed, failed->message};
+  const auto* blocked = job.As<backup::JobBlocked>();
+  if (blocked != nullptr && blocked->cause != backup::JobBlocked::Cause::kTerminating)
+    return {store, ClosingJob::State::kFailed, blocked->message};
+  const auto* running = job.As<backup::JobRunning>();
+  if (running == nullptr) return {store};
+  if (running->started || now < running->created.value_or(now) + kPodStartTimeMax)
+    return {store, ClosingJob::State::kRunning, running->problem};
+  return {store, ClosingJob::State::kFailed, "its pod has not started. " + running->problem};
+}
+
+}  // namespace
+
+Result<plan::ClosingFacts> ClosingObserver::Observe(const plan::View& view) {
+  const api::ObjectMeta& meta = view.desired().cluster.meta;
+  plan::ClosingFacts facts;
+  PodNames needed;
+  const bool may_act = view.formed() && (!view.spec().paused || meta.deleted) &&
+                       view.observed().identity.state != api::IdentityState::kCopied;
+  if (may_act && plan::IsStoringClosing(view)) facts.jobs = TRY(StoreClosing(view, needed));
+  if (may_act && plan::AsksToReopen(view)) {
+    facts.handover = TRY(AskAboutHandover(view, needed));
+  } else {
+    Forget({meta.namespace_name, meta.name});
+  }
+  if (view.desired().history.sequence == 0) return facts;  // it was never closed
+  for (const kube::ObjectPtr& pod : TRY(cached_.List(kube::resources::kPods, meta.namespace_name,
+                                                     kLabelResolves + ("=" + meta.name)))) {
+    const bool is_resolver = !kube::Annotation(*pod, kLabelResolves).empty();
+    if (is_resolver || needed.contains(kube::Name(*pod))) continue;
+    const backup::Job job = TRY(jobs_.FindCached(meta, kube::Name(*pod)));
+    TRY(jobs_.Delete(job));
+  }
+  return facts;
+}
+
+Result<std::vector<ClosingJob>> ClosingObserver::StoreClosing(const plan::View& view,
+                                                              PodNames& needed) {
+  const api::EtcdCluster& cluster = view.desired().cluster;
+  const model::Closing& closing = *plan::ClosingOf(view);
+  auto backups = TRY(ListOfCluster<api::EtcdBackup>(cached_, kube::resources::kEtcdBackups,
+                                                    view.desired().ns(), cluster.meta.name));
+  std::erase_if(backups, [&](const api::EtcdBackup& backup) {
+    return backup.status.phase != api::BackupPhase::kCompleted ||
+           backup.status.cluster_uid != cluster.meta.uid;
+  });
+  std::set<std::string> stores = TRY(StoresWrittenBy(cached_, cluster, backups));
+  if (!closing.store.empty()) stores.insert(closing.store);
+  // The EtcdCluster may have been re-created since its final backup.
+  const std::string folder = closing.backup.empty()
+                                 ? NameFolder(view) + "/" + cluster.meta.uid
+                                 : closing.backup.substr(0, closing.backup.rfind('/'));
+  std::vector<ClosingJob> states;
+  for (const std::string& store : stores) {
+    const backup::Job job = TRY(Run(view, store, {backup_contract::kCloseCommand, folder}, needed));
+    ClosingJob& state = states.emplace_back(StateOfJob(store, job, view.now()));
+    if (state.state != ClosingJob::State::kFailed) continue;
+    // Only these are expected to have the last writes.
+    const bool has_archive = cluster.spec.archive && cluster.spec.archive->store_ref.name == store;
+    if (store != closing.store && !has_archive) state = {store, ClosingJob::State::kDone};
+    const auto* failed = job.As<backup::JobFailed>();
+    const bool has_paused = failed == nullptr || failed->finished <= view.now() - kOfferRetryPause;
+    if (plan::IsHandedOver(view) && store == closing.store && has_paused) TRY(jobs_.Delete(job));
+  }
+  return states;
+}
+
+Result<std::optional<plan::HandoverAnswer>> ClosingObserver::AskAboutHandover(
+    const plan::View& view, PodNames& needed) {
+  const model::Closing& closing = *plan::ClosingOf(view);
+  LastAnswer* last = nullptr;  // only this worker uses or erases the entry
+  {
+    const MutexLock lock(mutex_);
+    last = &answers_[NameFolder(view)];
+  }
+  const std::string subject = view.desired().uid() + " " + closing.handover;
+  if (last->subject != subject) *last = {subject};
+  std::optional<plan::HandoverAnswer>& answer = last->answer;
+  const bool withdraws = answer && plan::IsApproved(view, plan::ReopenChoice(view, *answer).id);
+  if (answer) {
+    const bool is_taken = answer->state && !answer->state->receipts.empty();
+    const bool is_recent =
+        view.now() < last->time + (is_taken ? kReceiptAgeMax : kHandoverAnswerAgeMax);
+    if (withdraws ? answer->after_withdrawal : is_recent) return answer;
+  }
+  std::vector<std::string> command = {backup_contract::kHandoverCommand, NameFolder(view),
+                                      closing.handover};
+  if (withdraws) command.push_back(backup_contract::Argument(backup_contract::kWithdrawFlag));
+  const backup::Job job = TRY(Run(view, closing.store, command, needed));
+  const ClosingJob state = StateOfJob(closing.store, job, view.now());
+  if (state.state == ClosingJob::State::kRunning) return answer;
+  answer = {std::nullopt, state.problem, withdraws};
+  last->time = view.now();
+  if (const auto* done = job.As<backup::JobSucceeded>()) {
+    const auto parsed = backup_contract::ParseHandoverState(done->report);
+    if (parsed.ok()) answer->state = *parsed;
+  }
+  TRY(jobs_.Delete(job));
+  return answer;
+}
+
+// The name of the pod covers its input, so the result of another closing is never read.
+Result<backup::Job> ClosingObserver::Run(const plan::View& view, const std::string& store,
+                                         const std::vector<std::string>& command,
+                                         PodNames& needed) {
+  const api::EtcdCluster cluster = model::WithoutUnapprovedUpdate(view.desired().cluster);
+  const model::Closing& closing = *plan::ClosingOf(view);
+  const bool has_backup = store == closing.store;
+  const std::string input = backup_contract::FormatClosing(
+      {ToHex(view.cluster_id().value), model::CurrentTimelineId(view.desired().history),
+       closing.revision, api::FormatTime(closing.time), closing.handover,
+       has_backup ? closing.backup : ""});
+  const std::string name = cluster.meta.name + "-" + command.front() + "-" +
+                           api::ShortHash(store + input + strings::Join(command, " "));
+  needed.insert(name);
+  backup::Job job = TRY(jobs_.Find(cluster.meta, name));
+  if (!job.As<backup::JobAbsent>()) return job;
+  backup::JobSpec spec = jobs_.MakeSpec(api::ToJson(cluster), name, &cluster);
+  spec.command = command;
+  spec.environment[backup_contract::kClosingVariable] = input;
+  backup::AddTimelines(cluster, spec);
+  spec.labels[kLabelResolves] = cluster.meta.name;
+  spec.deadline = kClosingJobTimeMax;
+  return jobs_.Start(spec, store);
+}
+
+void ClosingObserver::Forget(const kube::ObjectRef& cluster) {
+  const MutexLock lock(mutex_);
+  answers_.erase(cluster.ns + "/" + cluster.name);
+}
+
+}  // namespace quorate::op::controllers::cluster

@@ -1,0 +1,63 @@
+// Fields: the JSON names of the records that both the History and the PVCs have.
+//
+// Thread: pure.
+#pragma once
+
+#include <algorithm>
+#include <vector>
+
+#include "operator/api/json_codec.h"
+#include "operator/model/position.h"
+
+namespace quorate::op::api {
+
+template <typename V>
+void Fields(V& v, backup_contract::Timeline& o) {
+  v("id", o.id);
+  v("parent", o.parent);
+  v("cause", o.cause);
+  v("start", o.start);
+  v("branchRevision", o.branch_revision);
+  v("source", o.source);
+  v("sourceTimeline", o.source_timeline);
+  v("startRevision", o.start_revision);
+  v("sourceClusterId", o.source_cluster);
+  v("parentClusterId", o.parent_cluster);
+}
+
+template <typename V>
+void Fields(V& v, model::Closing& o) {
+  v("revision", o.revision);
+  v("time", o.time);
+  v("handover", o.handover);
+  v("store", o.store);
+  v("backup", o.backup);
+  v("stored", o.stored);
+  v("problem", o.problem);
+}
+
+template <typename V>
+void Fields(V& v, model::PositionRecord& o) {
+  v("closing", o.closing);
+  v("received", o.received);
+}
+
+template <typename V>
+void Fields(V& v, model::VolumePosition& o) {
+  Fields(v, o.record);
+  v("timelines", o.timelines);
+  v("revisionMax", o.revision_max);
+  v("outdated", o.outdated);
+}
+
+}  // namespace quorate::op::api
+
+namespace quorate::op::model {
+
+inline bool AreValid(const std::vector<backup_contract::Timeline>& timelines) {
+  return std::ranges::all_of(timelines, [](const backup_contract::Timeline& timeline) {
+    return backup_contract::IsTimelineId(timeline.id) && api::ParseTime(timeline.start);
+  });
+}
+
+}  // namespace quorate::op::model
