@@ -206,13 +206,16 @@ int KubeNodes::Neighbours(const Json& pod, const std::string& node) const {
 bool KubeNodes::HasRestored(const Json& pod) {
   if (!run_restore || op::kube::Text(pod, "/spec/initContainers/0/name") != "restore") return true;
   const Json* before = op::kube::Find(pod, "/status/initContainerStatuses/0");
-  if (before != nullptr && op::kube::Number(*before, "/state/terminated/exitCode") == 0)
-    return true;
+  const bool has_ended = before != nullptr && op::kube::Find(*before, "/state/running") == nullptr;
+  if (has_ended && op::kube::Number(*before, "/state/terminated/exitCode") == 0) return true;
   const EtcdServers::Exit exit = run_restore(pod);
-  const Json status = {
+  Json status = {
       {"name", "restore"},
-      {"restartCount", before == nullptr ? 0 : op::kube::Number(*before, "/restartCount") + 1},
+      {"restartCount",
+       before == nullptr ? 0 : op::kube::Number(*before, "/restartCount") + (has_ended ? 1 : 0)},
       {"state", {{"terminated", {{"exitCode", exit.code}, {"message", exit.message}}}}}};
+  // A negative code stands for a container that has not exited yet.
+  if (exit.code < 0) status["state"] = {{"running", Json::object()}};
   api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
     object["status"]["initContainerStatuses"] = Json::array({status});
   });

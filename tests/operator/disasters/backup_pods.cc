@@ -11,6 +11,7 @@
 #include "backup/archive/archive_report.h"
 #include "backup/archive/copy_archive.h"
 #include "backup/codec/keys.h"
+#include "backup/contract/closing.h"
 #include "backup/contract/database_format.h"
 #include "backup/objectstore/directory_store.h"
 #include "backup/offline/hash_kv.h"
@@ -25,6 +26,7 @@ namespace quorate::op::disasters {
 namespace {
 
 constexpr const char* kTerminationLog = "/dev/termination-log";
+constexpr int kStillRunning = -1;  // as an exit code
 
 // All pods share one disk, on which a store has the same path whether it is the first or second.
 std::string OnSharedDisk(std::string text) {
@@ -177,7 +179,11 @@ class BackupPods::ArchivePod {
 
 BackupPods::BackupPods(app::Scene& scene, DataServers& servers, DataModel& model, Logger log)
     : scene_(scene), servers_(servers), model_(model), log_(std::move(log)) {
-  scene_.nodes.run_job = [this](const kube::Json& pod) { return RunJob(pod); };
+  scene_.nodes.run_job = [this](const kube::Json& pod) {
+    auto exit = RunJob(pod);
+    if (exit && after_job) after_job();
+    return exit;
+  };
   scene_.nodes.run_restore = [this](const kube::Json& pod) { return RunRestore(pod); };
   scene_.archiver_status = [this] {
     const auto now = std::chrono::floor<std::chrono::milliseconds>(scene_.clock().WallNow());
@@ -237,6 +243,10 @@ void BackupPods::KillArchiver() {
 
 BackupPods::Exit BackupPods::RunContainer(const kube::Json& container, std::string* printed) {
   std::stringstream output;
+  const bool may_wait = kube::Text(container, "/command/2") == backup_contract::kCloseCommand ||
+                        (kube::Text(container, "/name") == "restore" &&
+                         VariableOf(container, backup_contract::kHandoverVariable));
+  bool waits = false;
   ctl::cli::Session session(
       {.clock = scene_.clock(),
        .disk = model_.disk,
@@ -247,7 +257,11 @@ BackupPods::Exit BackupPods::RunContainer(const kube::Json& container, std::stri
        .read_password = {},
        .run = {},
        .environment = [&](const std::string& name) { return VariableOf(container, name); },
-       .interrupted = [](std::chrono::milliseconds) { return false; },
+       .interrupted =
+           [&](std::chrono::milliseconds time) {
+             if (may_wait && time.count() > 0) waits = true;
+             return waits;
+           },
        .connect =
            [&](const etcdclient::Options& options) {
              return servers_.Connect(options.endpoints, DataServers::kBackupPod);
@@ -257,7 +271,7 @@ BackupPods::Exit BackupPods::RunContainer(const kube::Json& container, std::stri
   std::vector<std::string> words = WordsOf(container);
   const ctl::cli::Exit exit = ctl::app::RunProgram(session, words);
   const auto report = io::ReadFile(model_.disk, kTerminationLog);
-  Exit result{exit.code, report.ok() ? *report : exit.text};
+  Exit result{waits ? kStillRunning : exit.code, report.ok() ? *report : exit.text};
   if (printed != nullptr) *printed = output.str();
   Log(strings::Join(words, " ") + "\n    " + result.message + (printed ? *printed : ""));
   return result;
@@ -279,6 +293,11 @@ std::optional<BackupPods::Exit> BackupPods::RunJob(const kube::Json& pod) {
     return Exit{1, R"({"reason":"InvalidArguments","message":"injected"})"};
   MountFiles(pod, container);
   Exit exit = RunContainer(container);
+  if (exit.code == kStillRunning) {
+    if (++seconds_waited_[kube::Uid(pod)] <= backup_contract::kCloseWaitSeconds)
+      return std::nullopt;
+    exit.code = 1;
+  }
   model_.AddCopies();
   if (command != backup_contract::kSaveCommand || exit.code != 0) return exit;
   const std::string location = kube::Text(ParseJson(exit.message), "/location");
@@ -302,8 +321,13 @@ BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
   if (servers_.volumes.contains(claim)) return {0, R"({"skipped":"true"})"};
   const kube::Json& container = pod["spec"]["initContainers"][0];
   const std::string directory = FlagOf(container, backup_contract::kDataDirFlag);
-  Exit exit = RunContainer(container);
-  if (exit.code == 0) {
+  // Once it waits for the offer, the real command outlasts an outage.
+  const bool was_waiting = waiting_restores_.erase(kube::Uid(pod)) > 0;
+  Exit exit =
+      was_waiting && !model_.store_reachable() ? Exit{kStillRunning, ""} : RunContainer(container);
+  if (exit.code == kStillRunning) {
+    waiting_restores_.insert(kube::Uid(pod));
+  } else if (exit.code == 0) {
     servers_.volumes[claim] = std::make_shared<Database>(
         Database::Load(model_.disk, directory + "/member/snap/db").value());
     servers_.volumes[claim]->accounts =

@@ -3,7 +3,8 @@
 // Jobs and restore containers go through quoratectl's own command line. The archive command listens
 // on a port and lists the store in the background, so its pod runs only the Archiver, with the
 // pod's flags and variables, and copies each object to the second store at once. Whatever the pods
-// store is added to the model.
+// store is added to the model. A command that waits for the archiver or for a handover is
+// interrupted and run again a second later, while its container counts as running.
 //
 // Ownership: borrows its arguments, and sets the scene's hooks for pods.
 // Thread: one. The archiver has its own, which runs only while the caller waits for it.
@@ -12,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,6 +37,7 @@ class BackupPods {
 
   bool fails_next_test_restore = false;  // of an EtcdRestore, although its source is intact
   bool is_production = true;             // the model does not count the objects of a rehearsal
+  std::function<void()> after_job;       // called before the operator sees the result
 
  private:
   using Exit = sim::EtcdServers::Exit;
@@ -55,6 +58,8 @@ class BackupPods {
   DataModel& model_;
   const Logger log_;
   std::map<std::string, Backoff> failed_restores_;  // by the UID of the pod
+  std::set<std::string> waiting_restores_;          // UIDs of pods
+  std::map<std::string, int> seconds_waited_;       // by the UID of a job's pod
   std::unique_ptr<ArchivePod> archiver_;
 };
 

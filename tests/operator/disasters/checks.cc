@@ -11,7 +11,13 @@ namespace resources = kube::resources;
 
 namespace {
 
-constexpr const char* kApprove = "quorate.dev/approve";
+std::set<std::string> RisksOf(const Json& choice) {
+  return choice.value("risks", std::set<std::string>());
+}
+
+bool NamesLoss(const std::string& risk) {
+  return risk != "FailedBefore";
+}
 
 }  // namespace
 
@@ -68,6 +74,8 @@ void Drill::CheckNewDatabase() {
                  (is_restored ? ": newest, from the store" : ": newest, from a volume"));
   if (expected.warning.empty())
     return Fail(result + " instead of " + Describe(expected.at_least) + ", without a warning");
+  if (expected.approvals > 0 && std::ranges::none_of(expected.risks, NamesLoss))
+    return Fail(result + " instead of " + Describe(expected.at_least) + ", without such a risk");
   const auto warns = [&](const char* text) {
     return expected.warning.find(text) != std::string::npos;
   };
@@ -96,7 +104,7 @@ void Drill::AwaitService() {
     if (is_early && options_.has_mishaps) CauseMishap();
     Tick(round > 0 && round < 20);
     const bool is_restoring = ApproveRestores();
-    if (!is_restoring && site_->IsReachable()) break;
+    if (!is_restoring && site_->AcceptsWrites()) break;
     if (ApproveFirstChoice() || is_restoring || !model_.store_reachable() ||
         scene().Condition("Stalled") != "True")
       last_activity = clock.Now();
@@ -177,17 +185,26 @@ bool Drill::ApproveFirstChoice() {
   const std::string action = kube::Text(*choice, "/action");
   if (action == "UndoRecovery" || action == "Update") return false;
   if (id == kube::Annotation(cluster, kApprove)) return true;
+  const std::set<std::string> risks = RisksOf(*choice);
+  // The target of a handover tries again by itself after an outage of the store.
+  if (expected_.is_planned && !handover_.empty() && risks.contains("TwoWriters")) return true;
   Log("approving " + id + " of " + choices->dump());
   Count("choice: " + action);
-  if (expected_.needs_no_approval) Fail("the cluster asks, although it has all its volumes");
+  // Only the store can tell whether another cluster has stopped for a move.
+  const bool is_source_unknown = source_folder_ != site_->folder() && handover_.empty() &&
+                                 risks == std::set<std::string>{"UnreadableStore"};
+  if (expected_.needs_no_approval && !is_source_unknown)
+    Fail("the cluster asks, although no write is at risk");
   if (++expected_.approvals > 12) Fail("no choice ends the " + expected_.event);
-  UpdateNewest();
+  if (!expected_.is_planned) UpdateNewest();
   expected_.exactly.reset();
   expected_.is_undo = action == "Undo";
   expected_.warning = kube::Text(*choice, "/warning");
   // A recovery from adopted volumes gives the data that the user was warned of then.
   if (action == "Adopt") expected_.adoption_warning = expected_.warning;
   if (action == "Recover") expected_.warning += expected_.adoption_warning;
+  if (action != "Recover") expected_.risks.clear();
+  expected_.risks.insert(risks.begin(), risks.end());
   scene().Annotate(kApprove, id);
   return true;
 }

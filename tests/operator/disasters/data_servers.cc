@@ -5,6 +5,7 @@
 
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/history_rows.h"
+#include "foundation/base/closed_alarm.h"
 #include "server/bolt/reader.h"
 #include "tests/backup/engine/fake_member.h"
 
@@ -34,6 +35,7 @@ std::shared_ptr<Database> Database::Copy() const {
   auto copy = std::make_shared<Database>();
   copy->history = history;
   copy->accounts = accounts.Copy();
+  copy->is_closed = is_closed;
   return copy;
 }
 
@@ -129,9 +131,21 @@ class DataServers::Client final : public etcdclient::Client {
       range->set_count(std::ssize(database->history.StateAt(revision)));
       return {};
     }
+    const auto* alarm = dynamic_cast<const etcdserverpb::AlarmRequest*>(&request);
+    if (alarm != nullptr && alarm->memberid() == kClosedAlarmMember) {
+      *dynamic_cast<etcdserverpb::AlarmResponse&>(response).mutable_header() =
+          TRY(ReadHeader(options));
+      database->is_closed = alarm->action() == etcdserverpb::AlarmRequest::ACTIVATE;
+      return {};
+    }
+    if (database && database->is_closed && std::string_view(method.path) == etcdclient::kTxn.path)
+      return Error{Code::kUnavailable, "the cluster is closed to writes"};
     TRY(world_->Unary(method, request, response, options));
     if (auto* status = dynamic_cast<etcdserverpb::StatusResponse*>(&response)) {
       status->mutable_header()->set_revision(database->history.revision());
+      if (database->seconds_to_await_peers > 0) status->set_leader(0);
+      if (database->is_closed)
+        status->add_errors("memberID:" + std::to_string(kClosedAlarmMember) + " alarm:CLOSED ");
     } else if (auto* hash = dynamic_cast<etcdserverpb::HashKVResponse*>(&response)) {
       if (dynamic_cast<const etcdserverpb::HashKVRequest&>(request).revision() != 0)
         return Error{Code::kUnimplemented, "only the hash of a restored member is modelled"};
@@ -161,7 +175,8 @@ class DataServers::Client final : public etcdclient::Client {
   Result<etcdserverpb::ResponseHeader> ReadHeader(const etcdclient::CallOptions& options) {
     etcdserverpb::StatusResponse status;
     TRY(world_->Unary(etcdclient::kStatus, etcdserverpb::StatusRequest(), status, options));
-    if (status.leader() == 0) return Error{Code::kUnavailable, "etcdserver: no leader"};
+    if (status.leader() == 0 || servers_.running()->seconds_to_await_peers > 0)
+      return Error{Code::kUnavailable, "etcdserver: no leader"};
     status.mutable_header()->set_raft_term(status.raftterm());
     status.mutable_header()->set_revision(servers_.running()->history.revision());
     return status.header();
@@ -180,7 +195,22 @@ std::optional<DataServers::Exit> DataServers::Start(const kube::Json& pod,
   claims_[kube::Uid(pod)] = claim_uid;
   member_names_[claim_uid] = kube::Name(pod);
   volumes.emplace(claim_uid, joined ? joined : std::make_shared<Database>());
+  CatchUpWithNewestCopy();
   return std::nullopt;
+}
+
+void DataServers::CatchUpWithNewestCopy() {
+  for (auto& [id, database] : volumes) {
+    if (database->seconds_to_await_peers == 0) continue;
+    const std::shared_ptr<Database> newest = database->lags_behind;
+    for (const auto& [pod, claim] : claims_) {
+      if (volumes.contains(claim) && volumes.at(claim) == newest) database = newest;
+    }
+  }
+}
+
+bool DataServers::Ready(const std::string& pod_uid) const {
+  return world_.Ready(pod_uid) && running()->seconds_to_await_peers == 0;
 }
 
 std::map<std::string, DataServers::Exit> DataServers::Tick() {
@@ -192,6 +222,7 @@ std::map<std::string, DataServers::Exit> DataServers::Tick() {
     if (database == current && std::ranges::count(all, member_names_[id], &MemberInfo::name) == 0)
       database = current->Copy();
   }
+  if (current && current->seconds_to_await_peers > 0) --current->seconds_to_await_peers;
   return exits;
 }
 

@@ -1,8 +1,8 @@
 // DataServers: the simulated etcd servers, with keys on their volumes.
 //
 // sim::EtcdWorld decides on membership and quorum. This adds what backups need: revisions,
-// snapshots, watches, and accounts that belong to the data. The volumes of a cluster's members
-// share a Database.
+// snapshots, watches, and the accounts and closed alarm that belong to the data. The volumes of a
+// cluster's members share a Database.
 //
 // Thread: one at a time.
 #pragma once
@@ -31,6 +31,8 @@ struct Database {
   std::optional<std::uint32_t> restored_hash;  // HashKV of the file that it was loaded from
   Accounts accounts;
   std::shared_ptr<Database> lags_behind;  // set for the copy of a member that has missed writes
+  int seconds_to_await_peers = 0;         // of a restored copy of a volume (docs/backup/velero.md)
+  bool is_closed = false;                 // foundation/base/closed_alarm.h
   bool has_served = false;
   bool is_backed_up = false;  // since it last began to serve
 };
@@ -46,7 +48,7 @@ class DataServers final : public sim::EtcdServers {
   std::optional<Exit> Start(const kube::Json& pod, const std::string& claim_uid) override;
   void Stop(const std::string& pod_uid) override { world_.Stop(pod_uid); }
   bool Running(const std::string& pod_uid) const override { return world_.Running(pod_uid); }
-  bool Ready(const std::string& pod_uid) const override { return world_.Ready(pod_uid); }
+  bool Ready(const std::string& pod_uid) const override;
   std::map<std::string, Exit> Tick() override;
   void EraseVolume(const std::string& claim_uid) override;
   std::unique_ptr<etcdclient::Client> Connect(std::vector<std::string> endpoints,
@@ -64,6 +66,8 @@ class DataServers final : public sim::EtcdServers {
  private:
   class Client;
   class Watch;
+
+  void CatchUpWithNewestCopy();
 
   sim::EtcdWorld world_;
   std::map<std::string, std::string> claims_;        // by the UID of the pod

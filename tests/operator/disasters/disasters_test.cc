@@ -1,12 +1,7 @@
 // Seeded disasters against the whole operator and the real backup engine; drill.h has the checks.
-//
-// QUORATE_SEEDS=N runs that many seeds. QUORATE_SEED=N runs one, and prints its log.
 #include <gtest/gtest.h>
 
-#include <iostream>
-
-#include "tests/operator/disasters/drill.h"
-#include "tests/support/seed.h"
+#include "tests/operator/disasters/run_drills.h"
 
 namespace quorate::op::disasters {
 namespace {
@@ -39,7 +34,7 @@ void CauseRecreation(Drill& drill, sim::Prng& random) {
   const std::uint64_t percent = random.Below(100);
   if (percent < 10) return drill.RecreateFromStore();
   if (percent < 18) return drill.LoseRegion();
-  if (percent < 30) return drill.Move(random.Chance(300));
+  if (percent < 30) return drill.SwitchToCopy(random.Chance(300));
   if (percent < 35) return drill.DeleteProtectedRelease();
   if (percent < 50) {
     if (random.Chance(300)) drill.RequestUpdate();
@@ -60,12 +55,6 @@ void CauseDisaster(Drill& drill, sim::Prng& random) {
   if (percent < 78) return drill.RestoreEarlierWrite();
   if (percent < 85) return drill.RestoreNewest();
   drill.UndoRestore();
-}
-
-void ExpectOutcomes(const Drill& drill, const std::vector<std::string>& outcomes) {
-  ASSERT_FALSE(drill.failure().has_value()) << drill.log();
-  for (const std::string& outcome : outcomes)
-    EXPECT_TRUE(drill.outcomes().contains(outcome)) << outcome << "\n" << drill.log();
 }
 
 TEST(DisastersTest, TheArchiveComesBeforeALaggingSurvivor) {
@@ -197,7 +186,7 @@ TEST(RecreationTest, TheParentIsOfferedIfTheForkIsDamaged) {
 TEST(RecreationTest, AMovedClusterKeepsItsLaterWrites) {
   for (const bool old_cluster_runs : {false, true}) {
     Drill drill(1, {.replicas = 1});
-    drill.Move(old_cluster_runs);
+    drill.SwitchToCopy(old_cluster_runs);
     drill.Work(15);
     drill.DeleteAndApply({.scope = Scope::kNamespace, .current_volumes = 0});
     ExpectOutcomes(drill, {"move: newest, from the store", "re-creation: newest, from the store"});
@@ -231,32 +220,22 @@ TEST(DisastersTest, ARestoreWarnsOfNewerRetainedVolumes) {
 }
 
 TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
-  const std::uint64_t only = test::EnvNumber("QUORATE_SEED", 0);
-  const std::uint64_t first = test::FirstSeed();
-  const std::uint64_t count = only != 0 ? 1 : test::EnvNumber("QUORATE_SEEDS", 4);
-  std::map<std::string, int> outcomes;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
-    sim::Prng random(seed);
+  RunSeeds(3, [](sim::Prng& random) {
     const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
                                .archives = random.Chance(850),
                                .encrypts = random.Chance(400),
                                .authenticates = random.Chance(400),
                                .copies = random.Chance(300),
                                .has_mishaps = random.Chance(500)};
-    Drill drill(random.Next(), options);
-    for (int disaster = 0; disaster < 5 && !drill.is_over(); ++disaster) {
-      if (disaster == 0 || random.Chance(650)) PrepareDisaster(drill, random);
-      if (random.Chance(500)) drill.HoldBaseBackups(random.Chance(700));
-      if (!drill.is_over()) CauseDisaster(drill, random);
-      if (random.Chance(500)) drill.StopOtherSite();
+    auto drill = std::make_unique<Drill>(random.Next(), options);
+    for (int disaster = 0; disaster < 5 && !drill->is_over(); ++disaster) {
+      if (disaster == 0 || random.Chance(650)) PrepareDisaster(*drill, random);
+      if (random.Chance(500)) drill->HoldBaseBackups(random.Chance(700));
+      if (!drill->is_over()) CauseDisaster(*drill, random);
+      if (random.Chance(500)) drill->StopOtherSite();
     }
-    drill.AwaitAllMembers();
-    if (only != 0) std::cout << drill.log();
-    if (const auto& failure = drill.failure())
-      ADD_FAILURE() << *failure << "; replay: QUORATE_SEED=" << seed << " operator_disasters_test";
-    for (const auto& [outcome, times] : drill.outcomes()) outcomes[outcome] += times;
-  }
-  for (const auto& [outcome, times] : outcomes) std::cout << times << "\t" << outcome << "\n";
+    return drill;
+  });
 }
 
 }  // namespace

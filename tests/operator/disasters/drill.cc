@@ -66,6 +66,7 @@ void Drill::LoseKey() {
   model_.ReplaceKey();
   site_->UpdateKey();
   if (other_site_) other_site_->UpdateKey();
+  if (peer_) peer_->UpdateKey();
 }
 
 void Drill::DisconnectStore(std::uint64_t seconds) {
@@ -169,6 +170,7 @@ std::vector<Site::Volume> Drill::CurrentVolumes() const {
 void Drill::MakeLag(const Site::Volume& volume, std::uint64_t revisions) {
   const std::shared_ptr<Database> lagging = served_->Copy();
   lagging->lags_behind = served_;
+  if (revisions > 0) lagging->is_closed = false;
   backup::Era& history = lagging->history;
   for (; revisions > 0 && history.revision() > first_revision_; --revisions)
     history.log.erase(history.revision());
@@ -201,23 +203,40 @@ void Drill::LoseAllVolumes() {
   AwaitService();
 }
 
+void Drill::Write() {
+  if (site_->servers.running() != served_ || !site_->AcceptsWrites() ||
+      !site_->Exists(git_.front()))
+    return;
+  const KeyValues changes = model_.AddWrite(last_write_);
+  site_->servers.Write(changes);
+  last_write_ = LastWriteIn(changes);
+  highest_revision_ = std::max(highest_revision_, served_->history.revision());
+  if (is_in_planned_event_) return;  // a restore by time cannot tell the writes of one second apart
+  acknowledged_.push_back(
+      {last_write_, served_->history.revision(), site_->Timeline(), scene().clock().WallNow()});
+}
+
 void Drill::Tick(bool may_write) {
   if (!model_.store_reachable() && scene().clock().Now() >= outage_end_)
     model_.SetStoreReachable(true);
-  if (may_write && random_.Chance(500) && site_->IsReachable() && site_->Exists(git_.front())) {
-    const KeyValues changes = model_.AddWrite(last_write_);
-    site_->servers.Write(changes);
-    last_write_ = LastWriteIn(changes);
-    highest_revision_ = std::max(highest_revision_, served_->history.revision());
-    acknowledged_.push_back(
-        {last_write_, served_->history.revision(), site_->Timeline(), scene().clock().WallNow()});
+  if (is_in_planned_event_ || (may_write && random_.Chance(500))) Write();
+  if (is_in_planned_event_ && options_.has_mishaps) {
+    if (random_.Chance(150)) CrashOperator();
+    if (peer_ && random_.Chance(150)) peer_->scene.api.StopAfterWrites(1 + random_.Below(12));
   }
-  if (other_site_) {
-    sim::Clock& clock = other_site_->scene.clock();
+  for (Site* other : {other_site_.get(), peer_.get()}) {
+    if (other == nullptr) continue;
+    sim::Clock& clock = other->scene.clock();
     clock.Advance(scene().clock().Now() - clock.Now());
-    other_site_->scene.Second();
+    other->scene.Second();
   }
   scene().Second();
+  if (peer_) {
+    if (!peer_may_write_ && peer_->AcceptsWrites() && site_->AcceptsWrites())
+      Fail("both sides of the move accept writes");
+    if (!peer_->scene.rests) Fail("the operator of the peer never becomes idle");
+    if (!peer_->servers.violations().empty()) Fail(peer_->scene.Violations());
+  }
   if (site_->servers.running() != served_ && site_->IsReachable()) CheckNewDatabase();
   if (!scene().rests) Fail("the operator never becomes idle");
   if (!site_->servers.violations().empty()) Fail(scene().Violations());
@@ -236,6 +255,7 @@ void Drill::Fail(const std::string& why) {
   if (std::exchange(is_over_, true)) return;
   failure_ = why;
   Log("failure: " + why + "\n" + scene().Diagnostics());
+  if (peer_) Log("the peer: " + peer_->scene.Diagnostics());
 }
 
 }  // namespace quorate::op::disasters

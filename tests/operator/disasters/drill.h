@@ -7,8 +7,12 @@
 // every revision that clients have seen, and every EtcdRestore must end. A rebuilt cluster must get
 // the last served spec, and the clients' passwords must work.
 //
-// drill.cc has the events that an EtcdCluster object survives, recreation.cc has the others, and
-// checks.cc has the user and the checks.
+// During a planned stop or a move, clients write in every second and after every job. All of those
+// writes must be served afterwards, and only an approval lets both sides of a handover accept
+// writes.
+//
+// drill.cc has the disasters that an EtcdCluster object survives, and recreation.cc has the others.
+// planned_stops.cc and moves.cc have the planned events, and checks.cc has the user and the checks.
 //
 // Thread: one.
 #pragma once
@@ -17,6 +21,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -35,6 +40,11 @@ struct Deletion {
   std::uint64_t old_volumes = kAll;  // kept for an undo, or retained from removed members
   std::uint64_t survivor_lag = 0;    // in revisions, if one of several current volumes survives
   std::uint64_t outage_seconds = 0;  // of the first store, when the manifests are applied again
+};
+
+struct PlannedStop {
+  bool has_final_backup = true;
+  std::uint64_t outage_seconds = 0;  // of the first store, from the request on
 };
 
 class Drill {
@@ -72,8 +82,26 @@ class Drill {
   void RecreateFromStore();       // from Git, in an empty Kubernetes
   void LoseRegion();              // the same after the loss of the first store
   void Rebuild();                 // from the stored manifests, as the kubectl plugin does
-  // To another Kubernetes and namespace. Git goes on naming the old folder as the source.
-  void Move(bool old_cluster_runs);
+  // Clients switch to a copy in another Kubernetes and namespace, and the old cluster is never
+  // closed. Git goes on naming the old folder as the source.
+  void SwitchToCopy(bool old_cluster_runs);
+
+  void HibernateAndWake(const PlannedStop& stop);  // it wakes without the store
+  void DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_seconds);  // and its PVCs
+  // The namespace comes back with one current volume, and earlier copies of the others.
+  void RestoreVolumeCopies(bool first_is_closed);
+
+  // A move goes to the peer, and its source becomes the peer. So a second one is a move back.
+  void CreatePeer(bool has_same_namespace);
+  // The peer runs a copy, which is re-created once and then deleted. Its volumes stay.
+  void TryMove(bool writes);
+  void MoveByHibernation(const PlannedStop& stop);
+  void HandOver(bool target_first, std::uint64_t outage_seconds = 0);
+  // The move is completed instead if the target has taken the data by then.
+  void AbortHandover(bool target_first, std::uint64_t after_seconds);
+  // GitOps applies the manifest from before the handover to its source.
+  void RevertSource(bool recreates);
+  void ReopenSource();  // REQUIRES: RevertSource was the last event.
 
   // After a failure, or a loss from which nothing can be restored.
   bool is_over() const { return is_over_; }
@@ -90,9 +118,11 @@ class Drill {
     std::optional<WriteId> on_volume{};
     bool is_undo = false;
     bool needs_no_approval = false;
+    bool is_planned = false;  // at_least is the last acknowledged write
     int approvals = 0;
     std::string warning{};  // of the last approved choice
     std::string adoption_warning{};
+    std::set<std::string> risks{};  // of the approved choices of the EtcdCluster
   };
   struct Acknowledged {
     WriteId write = 0;
@@ -109,6 +139,7 @@ class Drill {
   kube::Json& spec() { return git_.front()["spec"]; }
 
   void Tick(bool may_write);
+  void Write();
   void Await(const std::string& what, const std::function<bool()>& condition);
   void RunRestore(kube::Json restore_spec);
   kube::Json StoreSource(kube::Json target) const;
@@ -127,6 +158,16 @@ class Drill {
   Manifests GitWithSource(const std::string& store);
   void Recreate(Manifests manifests);
   kube::Json Resolve(const std::string& folder);
+
+  void BeginPlannedEvent(const std::string& event);
+  void EndPlannedEvent(const std::string& event, bool may_ask = false);
+  void AwaitStop(const std::function<bool()>& has_stopped);
+  void Hibernate(const PlannedStop& stop);
+  void Wake();
+  void DeletePeerCluster();
+  void StartTarget(const std::string& handover);
+  std::string StartHandover(bool target_first, std::uint64_t outage_seconds);  // returns its name
+  void SwitchToTarget(const std::string& event, const std::string& handover);
 
   void ExpectNewest(const std::string& event);
   void UpdateNewest();
@@ -155,7 +196,9 @@ class Drill {
   io::Clock::Instant outage_end_;
   bool holds_base_backups_ = false;
   bool has_late_objects_ = false;  // created after the cluster began to serve
-  bool was_adopted_ = false;       // the EtcdCluster was created over its current volumes
+  bool is_in_planned_event_ = false;
+  bool peer_may_write_ = false;
+  bool peer_has_own_writes_ = false;  // on volumes that were not handed over
 
   Expectation expected_;
   std::shared_ptr<Database> served_;
@@ -167,10 +210,13 @@ class Drill {
   std::map<std::string, std::string> passwords_;  // that clients have, by user
 
   Manifests git_;
-  std::string source_folder_;  // that Git names in spec.bootstrap
+  std::string source_folder_;    // that Git names in spec.bootstrap
+  std::string handover_;         // likewise
+  kube::Json manifest_of_peer_;  // from before it handed over; null if it has not
   std::vector<Rehearsal> rehearsals_;
   std::unique_ptr<Site> site_;
-  std::unique_ptr<Site> other_site_;  // a rehearsal, or the cluster from before a move
+  std::unique_ptr<Site> other_site_;  // a rehearsal, or the original of a copy
+  std::unique_ptr<Site> peer_;        // the other side of a move
 };
 
 }  // namespace quorate::op::disasters

@@ -19,7 +19,7 @@ Manifests MakeManifests(const DrillOptions& options) {
   Json stores = {{"storeRef", RefTo(kFirstStore)}};
   if (options.copies) stores["copyStoreRef"] = RefTo(kSecondStore);
 
-  Json cluster = {{"replicas", options.replicas}, {"version", kServerVersion}};
+  Json cluster = {{"replicas", options.replicas}, {"version", options.version}};
   cluster["resources"]["requests"]["cpu"] = "1";
   cluster["storage"]["reclaim"]["onScaleDown"] = "Retain";
   if (options.archives) cluster["archive"] = stores;

@@ -11,7 +11,7 @@
 
 namespace quorate::op::disasters {
 
-inline constexpr const char* kServerVersion = "0.6.0";
+inline constexpr const char* kApprove = "quorate.dev/approve";
 inline constexpr const char* kUser = "shop";  // and its role
 
 struct DrillOptions {
@@ -21,6 +21,7 @@ struct DrillOptions {
   bool authenticates = false;
   bool copies = false;       // to a second store
   bool has_mishaps = false;  // random faults also strike during a restore or a recovery
+  std::string version = "0.6.0";
 };
 
 // The EtcdCluster comes first.

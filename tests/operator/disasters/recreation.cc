@@ -24,9 +24,16 @@ Json TakeAny(Manifests& manifests, sim::Prng& random) {
 
 std::unique_ptr<Site> Drill::MakeSite(const std::string& name_space) {
   const std::string prefix = "[" + std::to_string(++objects_) + "] ";
-  return std::make_unique<Site>(
+  auto site = std::make_unique<Site>(
       random_.Next(), site_ ? scene().clock().Now() : io::Clock::Instant(), name_space, model_,
       [this, prefix](const std::string& line) { log_ += prefix + line + "\n"; });
+  site->scene.amend_answer = [this](app::MemberReport& report) {
+    if (!report.version.empty()) report.version = report.server.version = options_.version;
+  };
+  site->pods.after_job = [this] {
+    if (is_in_planned_event_) Write();
+  };
+  return site;
 }
 
 // Nobody can know of a restore or a recovery that the stores have had no chance to learn of.
@@ -76,6 +83,7 @@ Manifests Drill::GitWithSource(const std::string& store) {
   manifests.front()["spec"]["bootstrap"] = {
       {random_.Chance(500) ? "adopt" : "adoptIfPresent", true},
       {"restore", {{"storeRef", RefTo(store)}, {"path", source_folder_}, {"newest", true}}}};
+  if (!handover_.empty()) manifests.front()["spec"]["bootstrap"]["handover"] = handover_;
   return manifests;
 }
 
@@ -131,7 +139,6 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   std::erase_if(current, [](const Site::Volume& volume) { return !volume.database; });
   const bool is_complete = std::ssize(current) >= kube::Number(spec(), "/replicas");
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
-  was_adopted_ = !current.empty();
   ExpectNewest("re-creation");
   expected_.needs_no_approval = is_complete && rehearsals_.empty();
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
@@ -152,7 +159,6 @@ std::unique_ptr<Site> Drill::ReplaceSite(const std::string& name_space) {
   std::unique_ptr<Site> old = std::exchange(site_, MakeSite(name_space));
   for (const Json& secret : secrets) site_->Apply(secret);
   HoldBaseBackups(holds_base_backups_);
-  was_adopted_ = false;
   return old;
 }
 
@@ -183,12 +189,13 @@ void Drill::LoseRegion() {
   Recreate(GitWithSource(kSecondStore));
 }
 
-void Drill::Move(bool old_cluster_runs) {
+void Drill::SwitchToCopy(bool old_cluster_runs) {
   LetStoresCatchUp();
-  // Clients stop before a planned move.
+  // Nothing ends the writes, so the clients have to stop.
   for (int second = 0; second < 15; ++second) Tick(false);
   if (is_over_) return;
   source_folder_ = site_->folder();
+  handover_.clear();
   other_site_ = ReplaceSite("db" + std::to_string(++objects_));
   if (!old_cluster_runs) StopOtherSite();
   Log("* moving to " + site_->folder() + (old_cluster_runs ? " beside the old cluster" : ""));
@@ -214,8 +221,6 @@ void Drill::Rebuild() {
     AwaitAllMembers();
     TakeBackup();
   }
-  // An adopted cluster starts a new archive, which needs a backup of its own.
-  const bool lacks_base = was_adopted_ && !served_->is_backed_up;
   LoseKubernetes();
   if (is_over_) return;
   ExpectNewest("rebuild");
@@ -223,7 +228,7 @@ void Drill::Rebuild() {
   const Json* items = kube::Find(answer, "/manifests/items");
   if (answer.contains("obstacle") || items == nullptr) {
     // The plugin refuses, and the user falls back on Git.
-    if (!model_.has_lost_objects() && rehearsals_.empty() && !lacks_base)
+    if (!model_.has_lost_objects() && rehearsals_.empty())
       return Fail("the cluster cannot be rebuilt from an intact store");
     expected_.event = "refused rebuild";
     return Recreate(GitWithSource(kFirstStore));
@@ -240,11 +245,6 @@ void Drill::Rebuild() {
 void Drill::StartRehearsal(bool writes) {
   LetStoresCatchUp();
   if (is_over_ || model_.has_lost_objects() || !rehearsals_.empty()) return;
-  // An adopted cluster's new archive cannot be restored while the drill holds up its base backup.
-  if (holds_base_backups_ && was_adopted_ && !served_->is_backed_up) {
-    AwaitAllMembers();
-    TakeBackup();
-  }
   Log(writes ? "* a rehearsal starts, and writes" : "* a rehearsal starts");
   other_site_ = MakeSite(site_->ns());
   Site& other = *other_site_;

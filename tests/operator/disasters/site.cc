@@ -25,9 +25,6 @@ Site::Site(std::uint64_t seed, io::Clock::Instant now, const std::string& name_s
       pods(scene, servers, model, std::move(log)),
       model_(model) {
   scene.cluster_ref.ns = name_space;
-  scene.amend_answer = [](app::MemberReport& report) {
-    if (!report.version.empty()) report.version = report.server.version = kServerVersion;
-  };
   CreateNamespace();
 }
 
@@ -111,6 +108,14 @@ bool Site::IsReachable() const {
       return true;
   }
   return false;
+}
+
+bool Site::AcceptsWrites() const {
+  return IsReachable() && !servers.running()->is_closed;
+}
+
+bool Site::HasStopped() const {
+  return !servers.running() && kube::Text(scene.Cluster(), "/status/phase") == "Hibernated";
 }
 
 std::string Site::Timeline() const {

@@ -41,6 +41,8 @@ class Site {
 
   std::vector<Volume> Volumes() const;  // of the members' bound PVCs
   bool IsReachable() const;             // whether the client Service has a ready endpoint
+  bool AcceptsWrites() const;
+  bool HasStopped() const;  // for a hibernation or a handover
   std::string Timeline() const;
   std::string PasswordIn(const std::string& secret) const;
 
