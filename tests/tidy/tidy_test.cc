@@ -189,6 +189,18 @@ TEST(TidyTest, OnlyDoorsTouchTheWorld) {
   }
 }
 
+TEST(TidyTest, ThePlannerReadsTheClusterStatusOnlyThroughItsMemory) {
+  for (const File& file : Files()) {
+    const std::string path = file.path.string();
+    if (!path.starts_with("operator/cluster/plan/") || path.ends_with("/memory.h")) continue;
+    for (std::size_t i = 0; i < file.lines.size(); ++i) {
+      const std::string_view code = SplitComment(file.lines[i]).code;
+      EXPECT_FALSE(MentionsAny(code, {"cluster.status", "cluster->status", "ClusterStatus"}))
+          << file.At(i) << ": use MemoryOf()";
+    }
+  }
+}
+
 TEST(TidyTest, PromisesAreKeptOrNumbered) {
   for (const File& file : Files()) {
     for (std::size_t i = 0; i < file.lines.size(); ++i) {

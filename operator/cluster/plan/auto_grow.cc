@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/memory.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -79,7 +80,7 @@ api::Quantity NextSize(const api::StorageSpec& storage) {
 }  // namespace
 
 api::GrowthStatus NextGrowth(const View& view) {
-  const api::GrowthStatus& record = view.desired().cluster.status.growth;
+  const api::GrowthStatus& record = MemoryOf(view.desired()).growth;
   const api::StorageSpec& storage = view.spec().storage;
   const bool serves = view.formed() && !view.desired().deleted() && view.HasQuorum();
   if (!storage.auto_grow || !serves || view.spec().replicas == 0) return record;

@@ -7,6 +7,7 @@
 #include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/ranking.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/failed_restore.h"
@@ -89,9 +90,9 @@ bool IsLastingLoss(const View& view) {
   const auto lasts = [&](const std::optional<Time>& since) {
     return since && view.now() - *since >= model::kQuorumLossAfter;
   };
-  const api::ClusterStatus& status = view.desired().cluster.status;
-  return (status.plan.operation == api::Operation::kBlocked && lasts(status.plan.since)) ||
-         std::ranges::any_of(status.conditions, [&](const api::Condition& condition) {
+  const Memory memory = MemoryOf(view.desired());
+  return (memory.plan.operation == api::Operation::kBlocked && lasts(memory.plan.since)) ||
+         std::ranges::any_of(memory.conditions, [&](const api::Condition& condition) {
            return condition.type == "QuorumLost" &&
                   condition.status == api::ConditionStatus::kTrue &&
                   lasts(condition.last_transition);

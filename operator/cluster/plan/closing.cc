@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "operator/cluster/plan/candidate.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/model/approval.h"
 #include "operator/model/timeline.h"
@@ -20,7 +21,7 @@ bool CanClose(const View& view) {
   const auto is_old = [](const std::string& version) {
     return !version.empty() && api::ReleaseOf(version) < model::kClosingRelease;
   };
-  return !is_old(view.desired().cluster.status.current_version) &&
+  return !is_old(MemoryOf(view.desired()).current_version) &&
          std::ranges::none_of(view.members(), [&](const MemberView& member) {
            return !member.leaving && (HasOtherServer(view, member) ||
                                       (member.server() && is_old(member.server()->version)));

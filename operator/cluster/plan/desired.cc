@@ -9,6 +9,7 @@
 #include "operator/api/pod_overrides.h"
 #include "operator/api/reached.h"
 #include "operator/api/validate.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
 #include "operator/model/served_spec.h"
@@ -201,7 +202,7 @@ void Settle(Desired& desired) {
 // Goes by the former spec if a member failed with this one. Not if that would give other pods to
 // the members that still have the former one.
 void GoBack(Desired& desired) {
-  const api::UpdateStatus& update = desired.cluster.status.update;
+  const api::UpdateStatus& update = MemoryOf(desired).update;
   const bool given_up = !update.failed.empty() && update.failed == desired.revision;
   if (!given_up || desired.spec().update.rollback != api::Automation::kAuto) return;
   auto former = WithPodParts(desired, update.served_spec);
@@ -231,8 +232,8 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster,
   if (!history.ok()) desired.history_error = history.error();
   desired.history = history.ok() ? *std::move(history) : model::HistoryOf(cluster);
   model::StopIfHandedOver(desired.cluster);
-  if (model::IsPast(desired.history.last_restore, cluster.status.cluster_id)) {
-    desired.cluster.status.full_store = {};  // of the cluster that gave way
+  if (model::IsPast(desired.history.last_restore, MemoryOf(desired).cluster_id)) {
+    ForgetFullStore(desired);  // of the cluster that gave way
   }
   if (!desired.history.last_restore.restore.empty())
     spec.bootstrap = BootstrapOf(desired.history.last_restore);

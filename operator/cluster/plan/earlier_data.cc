@@ -5,6 +5,7 @@
 #include "backup/contract/closing.h"
 #include "foundation/base/strings.h"
 #include "operator/cluster/plan/approval.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/model/approval.h"
 #include "operator/model/restore_target.h"
 
@@ -112,7 +113,7 @@ bool HasNeverFormed(const View& view) {
 }
 
 bool IsResuming(const View& view) {
-  return view.formed() && view.desired().cluster.status.voters == 0 && WasAdopted(view);
+  return view.formed() && MemoryOf(view.desired()).voters == 0 && WasAdopted(view);
 }
 
 std::vector<VolumeSet> EarlierVolumeSets(const View& view) {

@@ -7,6 +7,7 @@
 #include "foundation/base/exit_code.h"
 #include "operator/api/values.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/space.h"
 
 namespace quorate::op::plan {
@@ -199,7 +200,7 @@ std::optional<Time> UnfitDue(const View& view, const MemberView& member) {
     return condition == nullptr ? view.now() : condition->last_transition.value_or(view.now());
   };
   Time since = std::max(true_since(member.slot->object.status.conditions, kUnfitCondition),
-                        true_since(view.desired().cluster.status.conditions, "Available"));
+                        true_since(MemoryOf(view.desired()).conditions, "Available"));
   if (reason == UnfitReason::kLagging) since += SnapshotTime(view);
   return since + std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
 }

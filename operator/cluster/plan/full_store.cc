@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/defragment.h"
 #include "operator/cluster/plan/space.h"
 
@@ -18,13 +19,13 @@ bool Took(const Plan& plan, bool done) {
 // While the alarm is raised, only deletions advance the revision. A defragmentation is finished
 // first, or a steady stream of expiring leases would postpone it forever.
 bool NeedsAnotherCompaction(const View& view) {
-  const api::FullStoreStatus& record = view.desired().cluster.status.full_store;
+  const api::FullStoreStatus& record = MemoryOf(view.desired()).full_store;
   return record.compacted && RevisionOf(view) > record.revision && IsStoreFull(view) &&
          !IsDefragmentationPending(view, *record.compacted);
 }
 
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done) {
-  api::FullStoreStatus record = view.desired().cluster.status.full_store;
+  api::FullStoreStatus record = MemoryOf(view.desired()).full_store;
   if (!view.HasQuorum()) return record;
   if (Took<DisarmSpaceAlarm>(plan, done)) record.disarmed = view.now();
   if (Took<DisarmSpaceAlarm>(plan, done) || !HasSpaceAlarm(view)) {

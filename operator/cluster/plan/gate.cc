@@ -6,6 +6,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/update_approval.h"
@@ -31,7 +32,7 @@ bool RelievesFullDatabase(const View& view, Disruption disruption, const MemberV
 bool IsRollback(const View& view, const MemberView& member) {
   if (!view.desired().given_up.empty()) return true;
   const std::string& current = view.desired().revision;
-  if (view.desired().cluster.status.update.served != current || view.voters() < 2) return false;
+  if (MemoryOf(view.desired()).update.served != current || view.voters() < 2) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& other) {
     if (!other.voter()) return true;
     return other.pod() && (other.pod()->revision == current) == (&other != &member);

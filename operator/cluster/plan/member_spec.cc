@@ -7,6 +7,7 @@
 #include "foundation/base/exit_code.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/gate.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/server_kind.h"
 #include "operator/cluster/plan/update_approval.h"
 
@@ -43,7 +44,7 @@ bool HasRunImageOf(const Desired& desired, const api::MemberServer& ran) {
 // the older image may not be able to read its data.
 std::string PartsOfMember(const Desired& desired, const Slot& slot) {
   const std::string* recorded = RecordedParts(slot);
-  const std::string& parts = recorded ? *recorded : desired.cluster.status.update.served_spec;
+  const std::string& parts = recorded ? *recorded : MemoryOf(desired).update.served_spec;
   const auto& ran = slot.object.status.server;
   if (!ran || !HasRunImageOf(desired, *ran)) return parts;
   const auto old = WithPodParts(desired, parts);
@@ -62,7 +63,7 @@ const Slot* ModelFor(const Desired& desired, const Observed& observed, const Slo
   // it.
   const auto rank = [&](const Slot& slot) {
     const int server = ServerOf(desired, slot) == desired.spec().server ? 4 : 0;
-    if (slot.pod->revision == desired.cluster.status.update.served) return server + 2;
+    if (slot.pod->revision == MemoryOf(desired).update.served) return server + 2;
     return server + (slot.pod->revision == desired.revision ? 0 : 1);
   };
   const Slot* best = nullptr;
@@ -122,7 +123,7 @@ bool RestoresWithServedSpec(const Desired& desired) {
 
 std::string PodPartsFor(const Desired& desired, const Observed& observed, const CreatePod& step) {
   if (step.start == Start::kRestore && RestoresWithServedSpec(desired))
-    return desired.cluster.status.update.served_spec;
+    return MemoryOf(desired).update.served_spec;
   const bool forms = step.start == Start::kNew || step.start == Start::kRestore;
   const Slot* slot = SlotNamed(observed, step.slot);
   if (forms || step.source == PodSource::kCurrent || slot == nullptr) return "";
@@ -152,7 +153,7 @@ bool MayRepairByUpdate(const View& view, const MemberView& member) {
   if (CheckGate(view, Disruption::kUpdate, &member)) {
     return !IsWithoutNode(member) && IsGraceOver(view, member);
   }
-  const bool has_served_spec = pod.revision == view.desired().cluster.status.update.served;
+  const bool has_served_spec = pod.revision == MemoryOf(view.desired()).update.served;
   return !has_served_spec || !pod.created || view.now() - *pod.created >= kServedSpecStartsWithin;
 }
 

@@ -1,3 +1,4 @@
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/plan.h"
 #include "operator/cluster/plan/rules/rules.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -79,7 +80,7 @@ Plan MakePlan(const Desired& desired, const Observed& observed, Time now) {
   if (plan.operation == api::Operation::kScaleUp && view.MovesIn()) {
     plan.operation = api::Operation::kMigrate;
   }
-  plan.since = SinceWhen(plan, desired.cluster.status.plan, now);
+  plan.since = SinceWhen(plan, MemoryOf(desired).plan, now);
   return plan;
 }
 

@@ -1,11 +1,12 @@
 #include "operator/cluster/plan/quotas.h"
 
 #include "foundation/base/prefix_quotas.h"
+#include "operator/cluster/plan/memory.h"
 
 namespace quorate::op::plan {
 
 bool ManagesQuotas(const Desired& desired) {
-  return desired.spec().quotas || desired.cluster.status.quotas;
+  return desired.spec().quotas || MemoryOf(desired).quotas;
 }
 
 Result<std::string> WantedQuotas(const View& view) {
@@ -29,7 +30,7 @@ Result<std::string> WantedQuotas(const View& view) {
 
 std::optional<api::QuotasStatus> NextQuotasStatus(const View& view) {
   const std::optional<QuotaFacts>& facts = view.observed().quotas;
-  if (!facts) return view.desired().cluster.status.quotas;
+  if (!facts) return MemoryOf(view.desired()).quotas;
   if (!view.spec().quotas && facts->settings.empty()) return std::nullopt;
   return api::QuotasStatus{.fullest = facts->fullest};
 }

@@ -7,6 +7,7 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/older_data.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/undo.h"
@@ -56,7 +57,7 @@ void NoteObstacle(const StoreAnswer& answer, Candidate& candidate) {
 // The newest revision of the current timeline that was ever stored. The status remembers it for a
 // store that cannot be read.
 std::int64_t NewestStoredRevision(const View& view) {
-  const api::LastBackupStatus& known = view.desired().cluster.status.backup;
+  const api::LastBackupStatus& known = MemoryOf(view.desired()).backup;
   const auto branched = model::BranchTimeOf(view.desired().history);
   const auto if_current = [&](const std::optional<Time>& time, std::int64_t revision) {
     return time && time >= branched ? revision : 0;
@@ -72,9 +73,9 @@ std::int64_t NewestStoredRevision(const View& view) {
 
 // When the cluster stopped serving; nullopt: this EtcdCluster has not seen that.
 std::optional<Time> OutageTime(const View& view) {
-  const api::ClusterStatus& status = view.desired().cluster.status;
-  const auto available = std::ranges::find(status.conditions, "Available", &api::Condition::type);
-  if (status.voters == 0 || available == status.conditions.end() ||
+  const Memory memory = MemoryOf(view.desired());
+  const auto available = std::ranges::find(memory.conditions, "Available", &api::Condition::type);
+  if (memory.voters == 0 || available == memory.conditions.end() ||
       available->status != api::ConditionStatus::kFalse)
     return std::nullopt;
   return available->last_transition;

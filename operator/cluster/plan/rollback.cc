@@ -8,6 +8,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/gate.h"
 #include "operator/cluster/plan/member_spec.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/plan/update_approval.h"
 #include "operator/model/served_spec.h"
@@ -39,7 +40,7 @@ bool IsServed(const View& view, const std::string& revision, std::optional<minut
     if (pod->revision != revision) return false;
     return view.voters() > 1 || !soak_time || !pod->ready_changed ||
            view.now() - *pod->ready_changed >= *soak_time ||
-           view.desired().cluster.status.update.served.empty();
+           MemoryOf(view.desired()).update.served.empty();
   });
 }
 
@@ -64,7 +65,7 @@ void RecordSpecOfMembers(const View& view, api::UpdateStatus& record) {
 // Whether the previous spec's server may be unable to read the data.
 bool CannotRollBackTo(const View& view, const api::ClusterSpec& previous) {
   if (previous.server != view.spec().server) return true;
-  const std::string& newest = view.desired().cluster.status.newest_version;
+  const std::string& newest = MemoryOf(view.desired()).newest_version;
   return !newest.empty() && IsOlderMinor(previous.version, newest);
 }
 
@@ -110,7 +111,7 @@ bool HasFailed(const View& view, const MemberView& member) {
 }  // namespace
 
 const MemberView* FindFailedCanary(const View& view) {
-  const api::UpdateStatus& record = view.desired().cluster.status.update;
+  const api::UpdateStatus& record = MemoryOf(view.desired()).update;
   const std::string& current = view.desired().revision;
   const bool may_roll_back = view.spec().update.rollback == api::Automation::kAuto &&
                              !record.served_spec.empty() && record.served != current &&
@@ -136,7 +137,7 @@ const MemberView* FindFailedCanary(const View& view) {
 }
 
 api::UpdateStatus NextUpdate(const View& view) {
-  api::UpdateStatus record = view.desired().cluster.status.update;
+  api::UpdateStatus record = MemoryOf(view.desired()).update;
   const bool given_up = !view.desired().given_up.empty();
   if (!given_up) {  // the user has changed the spec, or asked for a retry
     record = {.served = record.served, .served_spec = record.served_spec};

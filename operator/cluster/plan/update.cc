@@ -4,6 +4,7 @@
 
 #include "operator/api/release.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/placement.h"
 #include "operator/cluster/plan/server_kind.h"
 
@@ -90,7 +91,7 @@ std::string VolumeUpdateProgress(const View& view) {
     return member.volume() && NeededVolumeChange(view, member) == VolumeChange::kNothing &&
            !IsGrowing(view, *member.volume());
   };
-  const api::GrowthStatus& growth = view.desired().cluster.status.growth;
+  const api::GrowthStatus& growth = MemoryOf(view.desired()).growth;
   const bool automatic = growth.size == view.spec().storage.size && !growth.reason.empty();
   return "Volume update: " + DoneOfAll(view, matches) + " volumes updated" +
          (automatic ? " (storage.autoGrow: " + growth.reason + ")" : "");
@@ -138,7 +139,7 @@ std::string VersionRollbackCommand(const View& view, const MemberView& updated) 
   const api::ClusterSpec& spec = view.spec();
   if (updated.pod() == nullptr || updated.pod()->other_image) return "";
   const std::string previous = PreviousVersion(view);
-  const std::string& newest = view.desired().cluster.status.newest_version;
+  const std::string& newest = MemoryOf(view.desired()).newest_version;
   const bool pinned_image = !spec.image.tag.empty() || !spec.image.digest.empty();
   if (previous.empty() || previous == spec.version || pinned_image) return "";
   // The CRD rejects a downgrade below a minor version that a member has run.

@@ -8,6 +8,7 @@
 #include "foundation/base/digest.h"
 #include "operator/api/names.h"
 #include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/model/approval.h"
 #include "operator/model/served_spec.h"
@@ -32,7 +33,7 @@ std::string FirstId(const Desired& desired, UpdateScope scope) {
 }
 
 bool IsExpired(const Desired& desired, const std::string& id) {
-  return desired.cluster.status.update.expired_approval.find(id) != std::string::npos;
+  return MemoryOf(desired).update.expired_approval.find(id) != std::string::npos;
 }
 
 // Each annotation can hold one expired ID, so an update has one ID more than there are annotations.
@@ -59,7 +60,7 @@ bool IsUpdateApproved(const Desired& desired, UpdateScope scope) {
 }
 
 bool HasUnapprovedUpdate(const Desired& desired) {
-  const std::string& served = desired.cluster.status.update.served;
+  const std::string& served = MemoryOf(desired).update.served;
   return !served.empty() && served != desired.revision &&
          !IsUpdateApproved(desired, UpdateScope::kPods);
 }
@@ -81,8 +82,8 @@ std::optional<api::Choice> UpdateChoice(const View& view) {
   // Without running members the gate holds nothing, but a restore would use the served spec.
   if (text.empty() && (view.list_known() || !HasUnapprovedUpdate(view.desired())))
     return std::nullopt;
-  const std::string changes = model::DescribeChanges(
-      view.desired().cluster.status.update.served_spec, model::WritePodParts(view.spec()));
+  const std::string changes = model::DescribeChanges(MemoryOf(view.desired()).update.served_spec,
+                                                     model::WritePodParts(view.spec()));
   text += changes.empty() ? "The members get the current spec." : "It changes " + changes + ".";
   return api::Choice{.id = UpdateApprovalId(view),
                      .action = api::ChoiceAction::kUpdate,

@@ -6,6 +6,7 @@
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/step.h"
 
 namespace quorate::op::plan {
@@ -83,7 +84,7 @@ void View::LatchId() {
     if (cluster_id_.value != 0 || model::IsPast(desired_.history.last_restore, id)) return;
     cluster_id_ = ParseClusterId(id);
   };
-  take(desired_.cluster.status.cluster_id);
+  take(MemoryOf(desired_).cluster_id);
   for (const Slot& slot : observed_.slots) {
     if (slot.volume) take(slot.volume->cluster_id);
   }

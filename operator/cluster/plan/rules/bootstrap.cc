@@ -23,6 +23,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/member_spec.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -247,7 +248,7 @@ bool IsToBeSealed(const View& view) {
 
 const MemberView* Sealing(const View& view) {
   if (!view.formed() || !HasOneMember(view)) return nullptr;
-  if (view.desired().cluster.status.plan.operation != api::Operation::kBootstrap) return nullptr;
+  if (MemoryOf(view.desired()).plan.operation != api::Operation::kBootstrap) return nullptr;
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr || member.leaving || !member.joined) continue;
     const bool on_its_way = !member.healthy && FailureEvidence(view, member).empty();

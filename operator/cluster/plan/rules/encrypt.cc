@@ -21,6 +21,7 @@
 
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/model/encryption.h"
 
@@ -204,7 +205,7 @@ std::optional<Time> FormerClientsNamedFrom(const api::EtcdCluster& cluster) {
 }
 
 std::optional<Time> LastFormerClient(const View& view) {
-  const auto& before = view.desired().cluster.status.encryption;
+  const auto& before = MemoryOf(view.desired()).encryption;
   const bool same = before && before->phase == model::EncryptionOf(view.desired().cluster);
   const auto last =
       std::max(same ? before->last_client : std::nullopt, view.observed().former_clients.last);

@@ -3,6 +3,7 @@
 // until a person has looked.
 #include "foundation/base/bytes.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -17,7 +18,7 @@ MemberId RecordedId(const Slot& slot) {
 }
 
 std::string ConflictOfCluster(const View& view) {
-  const std::string& told = view.desired().cluster.status.cluster_id;
+  const std::string& told = MemoryOf(view.desired()).cluster_id;
   const ClusterId in_status = ParseClusterId(told);
   const model::LastRestore& last_restore = view.desired().history.last_restore;
   std::string conflict;

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/migration.h"
 
 namespace quorate::op::plan {
@@ -54,7 +55,7 @@ Verdict Promote(const View& view, const MemberView& learner, const PlanMaker& pl
 // (AwaitContact). So the time counts for which the operator has done nothing but wait for this
 // learner.
 std::string WhyUnreached(const View& view, const MemberView& learner) {
-  const api::PlanStatus& plan = view.desired().cluster.status.plan;
+  const api::PlanStatus& plan = MemoryOf(view.desired()).plan;
   const bool waits = plan.operation == api::Operation::kMigrate && plan.step.empty() &&
                      plan.member == learner.name && plan.since;
   const auto timeout = kLearnerContactTimeout + SnapshotTime(view);

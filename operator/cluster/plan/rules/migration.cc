@@ -6,6 +6,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/release.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/space.h"
 #include "operator/model/encryption.h"
 
@@ -164,7 +165,7 @@ Verdict AwaitContact(const View& view, const MemberView& member, const PlanMaker
 std::optional<Time> AnswerDue(const View& view, api::Operation operation,
                               const std::string& member) {
   constexpr auto kResponseTimeout = std::chrono::minutes(2);
-  const api::PlanStatus& before = view.desired().cluster.status.plan;
+  const api::PlanStatus& before = MemoryOf(view.desired()).plan;
   const bool same = before.operation == operation;
   if (same && before.step == DeletePod::kName) return std::nullopt;  // the wait is already over
   const bool waits = same && before.step.empty() && before.member == member && before.since;

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "operator/cluster/plan/closing.h"
+#include "operator/cluster/plan/memory.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -34,7 +35,7 @@ std::string HowToSkipBackup(const View& view, const model::PlannedStop& stop) {
 // still start soon.
 bool IsLate(const View& view, const PlanMaker& plans) {
   constexpr auto kBackupGracePeriod = std::chrono::minutes(5);
-  const api::PlanStatus& plan = view.desired().cluster.status.plan;
+  const api::PlanStatus& plan = MemoryOf(view.desired()).plan;
   return plan.operation == plans.operation && plan.since &&
          view.now() - *plan.since >= kBackupGracePeriod;
 }

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "operator/cluster/plan/closing.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/planned_backup.h"
 #include "operator/cluster/plan/rules/recovery.h"
 
@@ -16,7 +17,7 @@ constexpr std::size_t kClosingProblemBytesMax = 500;
 
 // The operator may lack the permission, if authentication was enabled by hand.
 bool HasGivenUpClosing(const View& view, const PlanMaker& plans) {
-  const api::PlanStatus& before = view.desired().cluster.status.plan;
+  const api::PlanStatus& before = MemoryOf(view.desired()).plan;
   if (before.operation != plans.operation) return false;
   return before.step == DeletePod::kName || (before.step == CloseTimeline::kName && before.since &&
                                              view.now() - *before.since >= kCloseTimeMax);

@@ -15,6 +15,7 @@
 #include <string>
 
 #include "operator/cluster/plan/full_store.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/defragment.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/cluster/plan/space.h"
@@ -85,7 +86,7 @@ Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
 Verdict ReclaimSpace(const View& view) {
   if (view.spec().maintenance.no_space != api::Automation::kAuto) return std::nullopt;
   if (!view.HasQuorum() || !HasSpaceAlarm(view) || !FullVolumes(view).empty()) return std::nullopt;
-  const api::FullStoreStatus& record = view.desired().cluster.status.full_store;
+  const api::FullStoreStatus& record = MemoryOf(view.desired()).full_store;
   const bool compacted = record.since && record.compacted;
   if (IsStoreFull(view) || (IsNearQuota(view) && !compacted)) return Shrink(view, record);
   if (Verdict smaller = compacted ? DefragmentAfterCompaction(view, record) : std::nullopt)

@@ -7,6 +7,7 @@
 #include "foundation/base/exit_code.h"
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 
 namespace quorate::op::plan {
@@ -120,9 +121,9 @@ QuorumAssessment AssessQuorum(const View& view) {
 
 bool IsElectingLeader(const View& view) {
   constexpr std::chrono::seconds kElectionTimeMax{10};
-  const api::ClusterStatus& status = view.desired().cluster.status;
-  if (view.HasQuorum() || status.voters == 0) return false;
-  for (const api::Condition& condition : status.conditions) {
+  const Memory memory = MemoryOf(view.desired());
+  if (view.HasQuorum() || memory.voters == 0) return false;
+  for (const api::Condition& condition : memory.conditions) {
     const bool holds = condition.status == api::ConditionStatus::kTrue;
     if (condition.type == "QuorumLost" && holds) return false;
     if (condition.type == "Available" && !holds &&
@@ -131,7 +132,7 @@ bool IsElectingLeader(const View& view) {
   }
   // Without the member list, a silent learner or a removed member may look like a voter.
   const QuorumAssessment quorum = AssessQuorum(view);
-  return quorum.answering >= View::Quorum(std::min<int>(quorum.voters, status.voters));
+  return quorum.answering >= View::Quorum(std::min<int>(quorum.voters, memory.voters));
 }
 
 // A known member list means that a quorum responded, even if no member has a leader right now. Then

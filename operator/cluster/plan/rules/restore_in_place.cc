@@ -14,6 +14,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/migration.h"
@@ -146,7 +147,7 @@ Verdict ExpireOrder(const View& view, const model::RestoreOrder& order,
     return std::nullopt;
   const auto limit = obstacle.empty() ? model::kRestoreFailsAfter : std::chrono::minutes(1);
   if (view.now() - issued->time < limit) return std::nullopt;
-  const std::string& last_wait = view.desired().cluster.status.plan.waiting_for;
+  const std::string& last_wait = MemoryOf(view.desired()).plan.waiting_for;
   const std::string& cause = obstacle.empty() ? last_wait : obstacle;
   const std::string message =
       "it waited too long for " + (cause.empty() ? "the members to stop" : cause);

@@ -30,6 +30,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/member_spec.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rollback.h"
 #include "operator/cluster/plan/rules/await_gate.h"
 #include "operator/cluster/plan/rules/etcd_version.h"
@@ -222,7 +223,7 @@ int EaseOfRestart(const View& view, const MemberView& member) {
 // The changed spec was given up, and all members have the former one.
 Verdict TellOfFailure(const View& view) {
   if (view.desired().given_up.empty()) return std::nullopt;
-  const api::UpdateStatus& update = view.desired().cluster.status.update;
+  const api::UpdateStatus& update = MemoryOf(view.desired()).update;
   return kRollLater.Wait<WaitingForUser>(
       update.member,
       update.member + " failed with the new spec (" + update.reason +

@@ -14,6 +14,7 @@
 #include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/model/timeline.h"
 
@@ -48,7 +49,7 @@ const api::EtcdRestore* FindRunningRestore(const View& view) {
 
 bool MayRestoreAutomatically(const View& view, const api::Choice& first) {
   if (view.spec().repair.total_loss != api::Automation::kAuto || view.voters() == 0) return false;
-  if (view.desired().cluster.status.backup.last_verified_name.empty()) return false;
+  if (MemoryOf(view.desired()).backup.last_verified_name.empty()) return false;
   if (view.desired().history.last_restore.name == AutomaticRestoreName(view)) return false;
   if (NeedsApproval(view, first)) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
