@@ -47,8 +47,7 @@ constexpr auto kConcerns = std::to_array<ConcernRow>({
     {Concern::kReplacedVolumes, Risk::kAbandoned,
      "They have writes that an earlier restore or recovery discarded, and lack all later ones"},
     {Concern::kRemovedVolumes, Risk::kOutdated,
-     "Their members were removed, so the other members or a backup may have newer data. If they "
-     "refuse to start, see docs/troubleshoot/recover-from-volumes.md"},
+     "The cluster was recovered without their members, so a backup may have newer data"},
     {Concern::kUnreadableStore, Risk::kUnreadableStore, "EtcdBackupStore ",
      " may have newer data that cannot be restored now "},
     {Concern::kDamagedStore, Risk::kDamagedStore, "EtcdBackupStore ",

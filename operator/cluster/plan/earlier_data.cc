@@ -6,6 +6,7 @@
 #include "foundation/base/strings.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/memory.h"
+#include "operator/cluster/plan/removed_members.h"
 #include "operator/model/approval.h"
 #include "operator/model/restore_target.h"
 
@@ -133,6 +134,7 @@ std::string AdoptionIdOf(const View& view, const VolumeSet& set) {
 const VolumeSet* FindApprovedSet(const View& view, const std::vector<VolumeSet>& sets) {
   const bool is_undo = !view.desired().history.last_restore.restore.empty();
   for (const VolumeSet& set : sets) {
+    if (HasRemovedMember(set)) continue;
     if (is_undo || IsApproved(view, AdoptionIdOf(view, set))) return &set;
   }
   return nullptr;

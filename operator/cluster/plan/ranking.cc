@@ -9,6 +9,7 @@
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/older_data.h"
+#include "operator/cluster/plan/removed_members.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/model/timeline.h"
@@ -260,6 +261,7 @@ bool CompareWithSource(const View& view, const StoreAnswer& answer, Candidate& a
 // Outdated PVCs come after the restores, however much they have: they were given up.
 void InsertAdoptions(const View& view, Candidates& all) {
   std::vector<VolumeSet> sets = EarlierVolumeSets(view);
+  std::erase_if(sets, HasRemovedMember);
   sets.resize(std::min(sets.size(), kAdoptionChoicesMax));
   std::ptrdiff_t place = 0;
   for (const VolumeSet& set : sets) {

@@ -14,6 +14,7 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/removed_members.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -80,6 +81,17 @@ bool IsAskedFor(const View& view, const std::vector<VolumeSet>& sets, const api:
   return AsksForNewestState(view) && first.store == view.observed().restore.store_name;
 }
 
+std::string DescribeRemovedMembers(const std::vector<VolumeSet>& sets) {
+  Volumes removed;
+  for (const VolumeSet& set : sets) {
+    if (HasRemovedMember(set))
+      removed.insert(removed.end(), set.volumes.begin(), set.volumes.end());
+  }
+  if (removed.empty()) return "";
+  return "; no cluster can resume on the PVCs of removed members (" + NamesOf(removed) +
+         "), but you can restore a snapshot of one: see docs/troubleshoot/recover-from-volumes.md";
+}
+
 Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
   if (sets.empty() && NamedHandover(view)) {
     return OfferChoices(view,
@@ -105,8 +117,11 @@ Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
   const std::string why = "the remaining PVCs may lack the newest data" + names;
   // The answers may make an approval unnecessary, so the cluster is not stalled yet.
   if (IsAskingStores(view)) return OfferChoices(view, kAdopt.Wait<WaitingExclusively>("", why, ""));
-  const std::string advice = "; approve a choice to get the data back (spec.bootstrap.adopt: ";
-  return OfferChoices(view, kAdopt.Stop(why + advice + decline + ")", ""));
+  const std::string advice =
+      LossChoices(view).empty() ? "" : "; approve a choice to get the data back";
+  return OfferChoices(view, kAdopt.Stop(why + DescribeRemovedMembers(sets) + advice +
+                                            " (spec.bootstrap.adopt: " + decline + ")",
+                                        ""));
 }
 
 // The first member keeps trying meanwhile, so fixing the cause works too.

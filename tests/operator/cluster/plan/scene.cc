@@ -134,6 +134,9 @@ class Scene {
       if (words[i].first == "retained") volume.retained = true;
       if (words[i].first == "last") volume.retained = volume.last_member = true;
       if (words[i].first == "removed") volume.retained = volume.removed = true;
+      if (words[i].first == "position") volume.position.emplace();
+      if (words[i].first == "upto")
+        volume.position = model::VolumePosition{.revision_max = Number(words[i].second)};
       if (words[i].first == "superseded") volume.retained = volume.superseded = true;
       if (words[i].first == "ago") volume.kept_since = kNow - minutes(Number(words[i].second));
       unlisted = unlisted || words[i].first == "unlisted";
