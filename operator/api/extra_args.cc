@@ -125,6 +125,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"quorate-lease-checkpoint-interval", FlagType::kDuration},
     {"quorate-max-write-response-bytes", FlagType::kNumber},
     {"quorate-plaintext-peers", FlagType::kBool, kOperator},
+    {"quorate-pod", FlagType::kText, kOperator},
     {"quorate-prefix-metrics", FlagType::kText},
     {"quorate-read-only", FlagType::kBool, "spec.config.readOnly"},
     {"quorate-shutdown-delay", FlagType::kDuration},

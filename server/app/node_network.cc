@@ -99,6 +99,7 @@ peer::Events::ReceptionEnded NodeNetwork::OnReceivingSnapshot(MemberId from) {
 }
 
 void NodeNetwork::OnMessages(std::vector<raft::Message>& messages) {
+  if (isolated_) return messages.clear();
   if (node::Driver* driver = driver_) driver->Deliver(messages);
 }
 

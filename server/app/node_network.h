@@ -38,13 +38,17 @@ class NodeNetwork final : public node::Network, private peer::Events {
 
   // From now on the driver gets the messages; before, they are dropped.
   void SetDriver(node::Driver* driver) { driver_ = driver; }
+  // While it is isolated, the node neither sends nor receives Raft messages. Any thread.
+  void SetIsolated(bool isolated) { isolated_ = isolated; }
   // Ends the connections to all members. The driver gets nothing more.
   void Stop();
 
   peer::Transport& transport() { return transport_; }
 
   // node::Network
-  void Send(std::vector<raft::Message>& messages) override { transport_.Send(messages); }
+  void Send(std::vector<raft::Message>& messages) override {
+    if (!isolated_) transport_.Send(messages);
+  }
   void SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> source,
                     std::function<void(bool)> done) override;
   void UpdatePeers(const node::PeerUrls& peers) override { transport_.UpdatePeers(peers); }
@@ -69,6 +73,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
   const MemberId self_;
   const std::function<void(guard::ExitReason)> end_;
   std::atomic<node::Driver*> driver_{nullptr};
+  std::atomic<bool> isolated_{false};
   peer::Transport transport_;  // last: it reports to the members above until it is gone
 };
 

@@ -80,6 +80,7 @@ struct Server::Impl {
   http::HttpServer::Handler PeerHandler();
   std::optional<guard::ExitReason> AwaitRollback();
   std::optional<guard::ExitReason> Greet(const node::PeerUrls& known);
+  void StartNode();
   void Run();
   void FinishRollback();
   void ServeClients();
@@ -266,6 +267,7 @@ std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
                      .driver = driver.get(),
                      .tokens = tokens.get()});
   machine->SetWaiters(&services);
+  network->SetIsolated(incarnation_log->rollback().pending);
   network->SetDriver(driver.get());
   return std::nullopt;
 }
@@ -321,10 +323,15 @@ std::optional<guard::ExitReason> Server::Impl::AwaitRollback() {
                           std::function<void(Result<std::string>)> done) {
     peers->PostTo(urls, guard::kRollbackPath, std::move(body), std::move(done));
   };
-  const auto pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); };
-  if (!guard::AwaitRollbackTurn(driver->status().self, own, own.other_voters, ask, pause)) {
+  // A member that waits replays its log and reports its position, which a quorum recovery needs.
+  const auto pause = [this](std::chrono::milliseconds time) {
+    StartNode();
+    return termination.Pause(time) && !termination.HasEnded();
+  };
+  if (!guard::AwaitRollbackTurn(driver->status().self, own, own.other_voters, ask, clock, pause)) {
     return termination.Wait();
   }
+  if (own.restored_copies) return std::nullopt;
   log::Warn("starting from a copy of the data directory", {{"label", own.label}});
   incarnation_log->DropVerdict();
   return std::nullopt;
@@ -337,10 +344,16 @@ std::optional<guard::ExitReason> Server::Impl::Greet(const node::PeerUrls& known
   return begun.ok() ? *begun : boot::ToExitReason(begun.error());
 }
 
+void Server::Impl::StartNode() {
+  if (node_loop != nullptr) return;
+  node_loop = std::make_unique<NodeLoop>(ports->peer_loop(), *driver);
+  node_loop->Start();
+}
+
 void Server::Impl::Run() {
   net::EventLoop& loop = ports->peer_loop();
-  node_loop = std::make_unique<NodeLoop>(loop, *driver);
-  node_loop->Start();
+  network->SetIsolated(false);
+  StartNode();
   loop.Post([this, &loop] {
     duties = std::make_unique<duties::PeriodicTasks>(
         duties::PeriodicTasks::Parts{.loop = &loop,
@@ -372,6 +385,7 @@ void Server::Impl::FinishRollback() {
   driver->Read(node::Consistency::kLinearizable, [this](const Status& read) {
     if (read.ok()) {
       incarnation_log->FinishRollback();
+      if (incarnation_log->rollback().restored_copies) return;
       return log::Info("accepted the rollback of the whole cluster");
     }
     if (read.error().message == errors::kStopped) return;

@@ -93,7 +93,13 @@ class Booting {
     if (options_.force_new_cluster && !blank_) TRY(Force());
     boot_.start.applied = boot_.backend->position().index;
     boot_.committed_members = TRY(ListCommittedMembers());
-    if (rolls_back) return BeginRollback();
+    const guard::PodIdentity pod{options_.pod.owner, options_.pod.serial, options_.pod.uid};
+    if (rolls_back) {
+      if (Step step = BeginRollback()) return step;
+    } else if (!blank_ && guard::MayBeRestored(boot_.incarnation_log->pod(), pod)) {
+      BeginRestoredStart(pod);
+    }
+    boot_.incarnation_log->SetPod(pod);
     return Step();
   }
 
@@ -111,7 +117,7 @@ class Booting {
     return cluster.roster()->List();
   }
 
-  Result<Step> BeginRollback() {
+  guard::RollbackState MakePendingRollback() const {
     const auto& entries = boot_.start.entries;
     raft::Position last = boot_.start.compacted;
     if (!entries.empty()) last = {entries.back().index, entries.back().term};
@@ -119,6 +125,20 @@ class Booting {
     for (const Member& member : boot_.committed_members) {
       if (!member.is_learner) pending.other_voters[member.id] = member.peer_urls;
     }
+    return pending;
+  }
+
+  void BeginRestoredStart(const guard::PodIdentity& pod) {
+    guard::RollbackState pending = MakePendingRollback();
+    // The number of volumes in a saved manifest is out of date.
+    const bool is_saved = boot_.incarnation_log->pod().serial == pod.serial;
+    pending.restored_copies = is_saved ? pending.other_voters.size() : options_.pod.volumes;
+    if (pending.other_voters.erase(boot_.self) == 0) pending.other_voters.clear();  // a learner
+    boot_.incarnation_log->BeginRollback(std::move(pending));
+  }
+
+  Step BeginRollback() {
+    guard::RollbackState pending = MakePendingRollback();
     if (blank_) pending.other_voters.clear();  // a new member only records the label
     if (blank_ || pending.other_voters.erase(boot_.self) != 0) {
       boot_.incarnation_log->BeginRollback(std::move(pending));

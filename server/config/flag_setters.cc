@@ -169,6 +169,15 @@ Status SetLogger(Options& /*options*/, std::string_view value) {
   return {};
 }
 
+Status SetPod(Options& options, std::string_view value) {
+  if (value.empty()) return {};
+  const auto parts = strings::Split(value, '/');
+  if (parts.size() < 4) return Error{Code::kInvalidArgument, "expected OWNER/SERIAL/UID/VOLUMES"};
+  const std::uint64_t volumes = TRY(ParseUnsigned(parts[3]));
+  options.pod = {std::string(parts[0]), std::string(parts[1]), std::string(parts[2]), volumes};
+  return {};
+}
+
 Status SetClusterId(Options& options, std::string_view value) {
   const auto id = ParseHex(value);
   if (!id || *id == 0) {

@@ -120,6 +120,7 @@ Status SetLogFormat(Options& options, std::string_view value);
 Status SetLogOutputs(Options& options, std::string_view value);
 Status SetLogger(Options& options, std::string_view value);
 Status SetClusterId(Options& options, std::string_view value);
+Status SetPod(Options& options, std::string_view value);
 Status SetFeatureGates(Options& options, std::string_view value);
 
 }  // namespace quorate::server::config

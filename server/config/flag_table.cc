@@ -368,6 +368,10 @@ const auto kFlags = std::to_array<Flag>({
           "a new label, the same on all members: accept once that all data directories are old "
           "copies",
           SetText<&O::accept_rollback>),
+    Works("quorate-pod", kGuards, "",
+          "OWNER/SERIAL/UID/VOLUMES, set by the operator: lets restored members find their newest "
+          "copy",
+          SetPod),
     Works("quorate-guard-etcd", kGuards, "false",
           "check whether upstream etcd can safely start with these flags, then exit",
           SetBool<&O::guard_etcd>, kBool),

@@ -41,6 +41,14 @@ struct TlsFlags {
   bool HasCertificate() const { return !cert_file.empty() || !key_file.empty(); }
 };
 
+// What the operator tells a member about its pod; see server/guard/pod_identity.h.
+struct PodOptions {
+  std::string owner;  // empty: nothing is known
+  std::string serial;
+  std::string uid;
+  std::uint64_t volumes = 0;  // of the cluster, when the pod was created
+};
+
 struct Options {
   // Member
   std::string name = "default";
@@ -137,6 +145,7 @@ struct Options {
   // Quorate's own guards
   std::optional<ClusterId> expected_cluster_id;
   bool forbid_bootstrap = false;
+  PodOptions pod;
   std::string accept_rollback;   // the label of a rollback of the whole cluster; empty: none
   bool guard_etcd = false;       // check whether etcd may start with these options, and end
   bool plaintext_peers = false;  // https:// URLs for members take plaintext too, while it is needed

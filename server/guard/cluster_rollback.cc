@@ -19,6 +19,7 @@ constexpr std::chrono::seconds kRollbackAnswerTimeout{2};
 constexpr std::chrono::milliseconds kRollbackPollInterval{200};
 
 std::optional<RollbackState> ParseRollbackState(const Result<std::string>& answer) {
+  if (!answer.ok() && answer.error().code == Code::kNotFound) return RollbackState{};  // etcd
   if (!answer.ok() || !CheckNesting(*answer).ok()) return std::nullopt;
   nlohmann::json json = ParseJson(*answer);
   if (!json.is_object() || !json["label"].is_string() || !json["pending"].is_boolean() ||
@@ -40,10 +41,10 @@ std::string ToJson(const RollbackState& state) {
 }
 
 bool IsRollbackTurn(MemberId self, const std::map<MemberId, RollbackState>& states,
-                    std::size_t voters) {
+                    std::size_t voters, std::size_t absent) {
   if (std::ranges::any_of(states, [](const auto& each) { return !each.second.pending; }))
     return true;
-  if (states.size() < voters) return false;
+  if (states.size() + absent < voters || states.size() <= voters / 2) return false;
   const auto rank = [&](MemberId id) {
     return std::tuple(states.at(id).last_term, states.at(id).last_index, id);
   };
@@ -54,23 +55,37 @@ bool IsRollbackTurn(MemberId self, const std::map<MemberId, RollbackState>& stat
 
 bool AwaitRollbackTurn(MemberId self, const RollbackState& own,
                        const std::map<MemberId, std::vector<std::string>>& others,
-                       const AskHello& ask,
+                       const AskHello& ask, const io::Clock& clock,
                        const std::function<bool(std::chrono::milliseconds)>& pause) {
   std::vector<std::string> logged;
+  const std::size_t voters = others.size() + 1;
+  io::Clock::Instant majority_since = clock.Now();
   do {
     std::map<MemberId, RollbackState> states{{self, own}};
     for (const auto& [id, answer] : AskAll("{}", others, kRollbackAnswerTimeout, ask)) {
       const auto state = ParseRollbackState(answer);
-      if (state && state->label == own.label) states[id] = *state;
+      if (state && (own.restored_copies || state->label == own.label)) states[id] = *state;
     }
-    if (IsRollbackTurn(self, states, others.size() + 1)) return true;
+    if (states.size() <= voters / 2) majority_since = clock.Now();
+    std::size_t absent = 0;
+    if (own.restored_copies) {
+      const auto waited = clock.Now() - majority_since;
+      // Copies with different members may each wait for the other.
+      if (waited >= 2 * kRestoredCopiesTimeout) return true;
+      absent = voters;
+      if (waited < kRestoredCopiesTimeout) absent -= std::min(voters, *own.restored_copies);
+    }
+    if (IsRollbackTurn(self, states, voters, absent)) return true;
     std::vector<std::string> missing;
     for (const auto& [id, urls] : others) {
       if (!states.contains(id)) missing.push_back(ToHex(id.value));
     }
     if (missing != logged && !missing.empty()) {
-      log::Warn("waiting until every voter is started with the same --quorate-accept-rollback",
-                {{"label", own.label}, {"missing", strings::Join(missing, ",")}});
+      log::Warn(
+          own.restored_copies
+              ? "waiting for the other voters, whose volumes may have newer data"
+              : "waiting until every voter is started with the same --quorate-accept-rollback",
+          {{"label", own.label}, {"missing", strings::Join(missing, ",")}});
     }
     logged = std::move(missing);
   } while (pause(kRollbackPollInterval));

@@ -26,6 +26,11 @@ std::uint64_t HexOf(const Json& object, const char* name) {
   return ParseHex(found->get<std::string>()).value_or(0);
 }
 
+std::string StringOf(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
 Json ToObject(const MemberRecord& known) {
   return {{"incarnation", known.incarnation},
           {"nonce", ToHex(known.nonce)},
@@ -136,14 +141,12 @@ Status IncarnationLog::Parse(std::string_view file) {
   nonce_ = HexOf(json, "nonce");
   if (incarnation_ == 0) return Error{Code::kInvalidArgument, "there is no incarnation"};
   if (const auto verdict = json.find("verdict"); verdict != json.end() && verdict->is_object()) {
-    const auto message = verdict->find("message");
-    verdict_ =
-        ExitReason{static_cast<ExitCode>(NumberOf(*verdict, "exit")),
-                   message != verdict->end() && message->is_string() ? message->get<std::string>()
-                                                                     : std::string()};
+    verdict_ = ExitReason{static_cast<ExitCode>(NumberOf(*verdict, "exit")),
+                          StringOf(*verdict, "message")};
   }
-  if (const auto label = json.find("rollback"); label != json.end() && label->is_string()) {
-    rollback_.label = label->get<std::string>();
+  rollback_.label = StringOf(json, "rollback");
+  if (const auto pod = json.find("pod"); pod != json.end()) {
+    pod_ = {StringOf(*pod, "owner"), StringOf(*pod, "serial"), StringOf(*pod, "uid")};
   }
   if (const auto members = json.find("members"); members != json.end() && members->is_object()) {
     for (const auto& [id, known] : members->items()) {
@@ -160,6 +163,9 @@ std::string IncarnationLog::ToText() const {
     json["verdict"] = {{"exit", static_cast<int>(verdict_->code)}, {"message", verdict_->message}};
   }
   if (!rollback_.pending && !rollback_.label.empty()) json["rollback"] = rollback_.label;
+  if (!pod_.owner.empty()) {
+    json["pod"] = {{"owner", pod_.owner}, {"serial", pod_.serial}, {"uid", pod_.uid}};
+  }
   Json members = Json::object();
   for (const auto& [id, known] : members_) members[ToHex(id.value)] = ToObject(known);
   json["members"] = std::move(members);
@@ -228,7 +234,19 @@ void IncarnationLog::DropVerdict() {
 
 void IncarnationLog::FinishRollback() {
   MutexLock lock(mutex_);
-  if (std::exchange(rollback_.pending, false)) changed_ = true;
+  if (!std::exchange(rollback_.pending, false)) return;
+  pod_ = next_pod_;
+  changed_ = true;
+}
+
+PodIdentity IncarnationLog::pod() const {
+  MutexLock lock(mutex_);
+  return pod_;
+}
+
+void IncarnationLog::SetPod(PodIdentity pod) {
+  MutexLock lock(mutex_);
+  (rollback_.pending ? next_pod_ : pod_) = std::move(pod);
 }
 
 MemberRecord IncarnationLog::Of(MemberId member) const {

@@ -18,7 +18,8 @@
 //
 // A verdict is final: a directory that was found to be old or diverged is never started again,
 // whatever the other members say later. The one exception is a rollback of the whole cluster
-// (cluster_rollback.h). The label of the last one is stored in the field "rollback".
+// (cluster_rollback.h). The label of the last one is stored in the field "rollback". The field
+// "pod" has the "owner", "serial" and "uid" of the last pod (pod_identity.h).
 //
 // Invariants: for each member, the highest values that were ever recorded.
 // Ownership: borrows the Disk.
@@ -39,6 +40,7 @@
 #include "foundation/base/result.h"
 #include "foundation/io/disk.h"
 #include "server/guard/exit_reason.h"
+#include "server/guard/pod_identity.h"
 
 namespace quorate::server::guard {
 
@@ -76,6 +78,8 @@ struct RollbackState {
   Term last_term;        // while pending: the end of its log when it started
   LogIndex last_index;
   std::map<MemberId, std::vector<std::string>> other_voters = {};  // while pending: peer URLs
+  // While pending: set if the pod suggests the rollback, and no label. How many copies to expect.
+  std::optional<std::size_t> restored_copies = {};
 };
 
 class IncarnationLog {
@@ -100,6 +104,10 @@ class IncarnationLog {
   // Records the label of a pending rollback, so that it has no effect again.
   void FinishRollback();
 
+  PodIdentity pod() const;
+  // During a rollback, it takes effect with FinishRollback, so that a restart repeats the rollback.
+  void SetPod(PodIdentity pod);
+
   MemberRecord Of(MemberId member) const;
   void Note(MemberId member, const MemberRecord& known);
   void Forget(MemberId member);
@@ -121,6 +129,8 @@ class IncarnationLog {
   std::optional<ExitReason> verdict_ QUORATE_GUARDED_BY(mutex_);
   std::map<MemberId, MemberRecord> members_ QUORATE_GUARDED_BY(mutex_);
   RollbackState rollback_ QUORATE_GUARDED_BY(mutex_);
+  PodIdentity pod_ QUORATE_GUARDED_BY(mutex_);
+  PodIdentity next_pod_ QUORATE_GUARDED_BY(mutex_);
   bool changed_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 

@@ -59,6 +59,11 @@ guard::ExitReason Termination::Wait() {
   }
 }
 
+bool Termination::HasEnded() const {
+  pollfd waited{ended_, POLLIN, 0};
+  return poll(&waited, 1, 0) > 0;
+}
+
 bool Termination::Pause(std::chrono::milliseconds time) const {
   pollfd waited{signals_, POLLIN, 0};
   return poll(&waited, 1, static_cast<int>(time.count())) == 0;

@@ -27,6 +27,8 @@ class Termination {
   guard::ExitReason Wait();
   // Returns true after this time, or false as soon as a signal arrives, which Wait then consumes.
   bool Pause(std::chrono::milliseconds time) const;
+  // Whether End has been called.
+  bool HasEnded() const;
   int signal() const { return signal_; }  // the signal that ended Wait; 0: none
 
  private:

@@ -141,6 +141,30 @@ plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
   return is_admitted(updated) && !is_admitted(step) ? updated : step;
 }
 
+// Lets the server notice a restored volume (server/guard/pod_identity.h). These are variables,
+// which older servers ignore, and no part of the revision, so they restart no member.
+Json WithPodIdentity(const Context& context, Json pod) {
+  if (!kube::Annotation(pod, api::kAnnotationServer).empty()) return pod;  // it runs etcd
+  int volumes = 0;
+  const auto count = [&](const plan::VolumeFacts& volume) {
+    if (!volume.retained && !volume.lost && !volume.terminating) ++volumes;
+  };
+  for (const plan::Slot& slot : context.observed.slots) {
+    if (slot.volume) count(*slot.volume);
+  }
+  for (const plan::VolumeFacts& volume : context.observed.stray_volumes) count(volume);
+  const std::string serial = std::to_string(context.clock.WallNow().time_since_epoch().count());
+  const std::string identity =
+      context.desired.uid() + "/" + serial + "/$(QUORATE_POD_UID)/" + std::to_string(volumes);
+  for (Json& container : pod["spec"]["containers"]) {
+    if (container["name"] != "server") continue;
+    container["env"].push_back({{"name", "QUORATE_POD_UID"},
+                                {"valueFrom", {{"fieldRef", {{"fieldPath", "metadata.uid"}}}}}});
+    container["env"].push_back({{"name", "QUORATE_POD"}, {"value", identity}});
+  }
+  return pod;
+}
+
 }  // namespace
 
 Status Do(const Context& context, const plan::CreatePod& step) {
@@ -163,7 +187,7 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   const Json pod = TRY(WithPullSecrets(context, MakeMemberPod(context, chosen, store, second)));
   TRY(CheckMemoryLimit(pod));
   TRY(RecordPodSpec(context, *slot, chosen));
-  return context.CreateOnce(resources::kPods, pod);
+  return context.CreateOnce(resources::kPods, WithPodIdentity(context, pod));
 }
 
 // Reads the claim again: if it is being deleted, the member's data would end with its pod. The next

@@ -1,4 +1,5 @@
 """Members that start on imported, copied or forced data directories, or with other flags than before."""
+import itertools
 import os
 import pathlib
 import shutil
@@ -7,7 +8,7 @@ import subprocess
 import unittest
 
 from changing_cluster import ETCD_3_6, QUORATE, ChangingClusterTest, peer_url
-from members import BIN, PATIENCE, accepts, eventually, isolate
+from members import BIN, PATIENCE, accepts, eventually, http, isolate
 
 LENIENT = "--strict-reconfig-check=false"
 NO_RESERVE = "--quorate-disk-reserve-bytes=0"
@@ -198,6 +199,50 @@ class RollbackTest(ChangingClusterTest):
         self.put_copy_back(1)
         self.start_member(1, 3, "--election-timeout=30000")
         self.assertEqual(self.members[1].wait(PATIENCE), 16)
+
+    POD = "--quorate-pod=owner/1/first/1"
+    SAVED_POD = "--quorate-pod=owner/1/second/1"
+    ADOPTING_POD = "--quorate-pod=other/2/second/3"
+
+    def start_restored(self, number: int, pod: str) -> None:
+        (self.work / f"m{number}.log").unlink()
+        self.start_member(number, 3, NO_RESERVE, pod)
+        eventually(lambda: "waiting for the other voters" in self.log(f"m{number}"))
+
+    def assert_newest_copy_wins_in_every_order(self, *pods: str) -> None:
+        self.copy_running_members()
+        for order in itertools.permutations((1, 2, 3)):
+            self.start_restored(order[0], pods[0])
+            self.start_restored(order[1], pods[1])
+            self.start_member(order[2], 3, NO_RESERVE, pods[2])
+            self.assertEqual([self.value("k", number) for number in order], ["copy 3"] * 3, order)
+            self.kill(*order)
+            for number in order:
+                self.put_copy_back(number)
+
+    def test_restored_pods_continue_from_the_newest_unflushed_copy(self) -> None:
+        self.start(NO_RESERVE, self.POD, size=3)
+        self.assert_newest_copy_wins_in_every_order(self.SAVED_POD, self.SAVED_POD, self.ADOPTING_POD)
+
+    def test_adopted_volumes_continue_from_the_newest_flushed_copy(self) -> None:
+        self.start(NO_RESERVE, self.POD, size=3)
+        self.stop(1, 2, 3)
+        self.start(NO_RESERVE, self.POD, size=3)
+        self.assert_newest_copy_wins_in_every_order(self.ADOPTING_POD, self.ADOPTING_POD, self.SAVED_POD)
+
+    def test_two_volumes_of_three_resume_and_then_restart_without_waiting(self) -> None:
+        self.start(NO_RESERVE, self.POD, size=3)
+        self.copy_running_members()
+        self.start_member(1, 3, "--quorate-pod=other/2/second/2", "--listen-metrics-urls=http://127.0.0.1:42379")
+        eventually(lambda: accepts(42379) and http("/livez", member=4)[0] == 200)
+        self.serve(2, "--quorate-pod=other/2/second/2")
+        self.assertEqual((self.value("k", 1), self.value("k", 2)), ("copy 2", "copy 2"))
+        self.stop(1, 2)
+        logged = len(self.log())
+        for number in (1, 2):
+            self.start_member(number, 3, "--quorate-pod=other/3/third/3")
+        self.assertEqual(self.value("k"), "copy 2")
+        self.assertNotIn("waiting for the other voters", self.log()[logged:])
 
 
 class EmptiedStoreTest(ChangingClusterTest):
