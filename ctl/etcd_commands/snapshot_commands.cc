@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/offline/completeness.h"
+#include "backup/offline/directory_snapshot.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/restore.h"
 #include "backup/offline/snapshot_status.h"
@@ -69,10 +70,56 @@ Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Cl
   return fetched;
 }
 
-cli::Exit SaveSnapshot(cli::Session& session, const std::vector<std::string>& words) {
+cli::Exit SaveDirectory(cli::Session& session, const backup::offline::MemberDirectories& source,
+                        const std::string& path) {
+  const Status settled = session.Settle();
+  if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
+  const auto saved =
+      backup::offline::SaveDirectorySnapshot(session.disk(), session.clock(), source, path);
+  if (!saved.ok()) return cli::Exit::Fail(cli::kExitError, saved.error().message);
+  std::ostream& out = session.out();
+  if (session.style().format == output::Format::kJson) {
+    out << R"({"revision":)" << saved->revision.value << R"(,"committedRevision":)"
+        << saved->committed_revision.value << R"(,"walEntries":)" << saved->wal_entries
+        << R"(,"unconfirmedEntries":)" << saved->unconfirmed_entries << R"(,"term":)"
+        << saved->last_term.value << R"(,"index":)" << saved->last_index.value
+        << R"(,"clusterID":")" << ToHex(saved->cluster.value) << R"(","memberID":")"
+        << ToHex(saved->member.value) << "\"}\n";
+    return cli::Exit::Ok();
+  }
+  out << "Snapshot saved at " << path << "\nRevision " << saved->revision.value << " (term "
+      << saved->last_term.value << ", index " << saved->last_index.value << ")\n"
+      << "Entries that only the WAL had: " << saved->wal_entries << "\n"
+      << "Entries that are not known to be committed: " << saved->unconfirmed_entries << "\n";
+  if (saved->unconfirmed_entries > 0) {
+    out << "They are included, because they may have been acknowledged. Revision "
+        << saved->committed_revision.value << " is known to be committed.\n";
+  }
+  return cli::Exit::Ok();
+}
+
+// etcd's runbooks use member/snap/db as a snapshot. A file that etcd has left there is still read.
+Status RefuseDataDirectory(cli::Session& session, const std::string& path) {
+  const auto directory = backup::offline::FindDirectoryBehind(session.disk(), path);
+  if (!directory) return {};
+  const std::string advice =
+      "a Quorate member keeps its data in member/store and its WAL; make a "
+      "snapshot with `quoratectl snapshot save --data-dir " +
+      *directory + " FILE`";
+  if (const auto file = session.disk().Stat(path); !file.ok() || file->directory) {
+    return Error{Code::kNotFound, path + " is not a snapshot file: " + advice};
+  }
+  session.err() << "Warning: " << path << " may be out of date: " << advice << "\n";
+  return {};
+}
+
+cli::Exit SaveSnapshot(cli::Session& session, const std::vector<std::string>& words,
+                       const backup::offline::MemberDirectories& source) {
   if (words.size() != 1) {
     return cli::Exit::BadArguments("snapshot save expects one argument <filename>");
   }
+  if (!source.data.empty()) return SaveDirectory(session, source, words[0]);
+  if (!source.wal.empty()) return cli::Exit::BadArguments("--wal-dir requires --data-dir");
   const Status found = session.FindEndpoints();
   if (!found.ok()) return cli::Exit::SetupFailed(found.error());
   const auto endpoints = session.Endpoints();
@@ -100,6 +147,8 @@ cli::Exit StatusOf(cli::Session& session, const std::vector<std::string>& words)
     return cli::Exit::BadArguments("snapshot status requires exactly one argument");
   const Status settled = session.Settle();
   if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
+  const Status is_file = RefuseDataDirectory(session, words[0]);
+  if (!is_file.ok()) return cli::Exit::Fail(cli::kExitError, is_file.error().message);
   const auto status = backup::offline::ReadSnapshotStatus(session.disk(), words[0]);
   if (!status.ok()) return cli::Exit::Failed(status.error());
   const Status complete = RequireComplete(session.disk(), words[0]);
@@ -117,6 +166,8 @@ cli::Exit HashFile(cli::Session& session, const std::vector<std::string>& words,
   }
   const Status settled = session.Settle();
   if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
+  const Status is_file = RefuseDataDirectory(session, words[0]);
+  if (!is_file.ok()) return cli::Exit::Fail(cli::kExitError, is_file.error().message);
   const auto hash = backup::offline::HashKvOfFile(session.disk(), words[0], Revision{revision});
   if (!hash.ok()) {
     // etcdutl prints the store's own words, because no server stands in between.
@@ -134,6 +185,8 @@ cli::Exit RestoreMember(cli::Session& session, const std::vector<std::string>& w
   if (words.size() != 1) {
     return cli::Exit::BadArguments("snapshot restore requires exactly one argument");
   }
+  const Status is_file = RefuseDataDirectory(session, words[0]);
+  if (!is_file.ok()) return cli::Exit::Fail(cli::kExitError, is_file.error().message);
   const auto restored = backup::offline::RestoreSnapshot(session.disk(), words[0], options);
   if (!restored.ok()) {
     // etcdutl finds only this mistake before it reads any file.
@@ -195,8 +248,14 @@ cli::Command SnapshotCommands() {
                     .words = words.get()};
   save.details =
       "The file is written atomically. Specify exactly one endpoint:\n\n"
-      "  snapshot save --endpoints=127.0.0.1:2379 backup.db";
-  save.run = [words](cli::Session& s) { return SaveSnapshot(s, *words); };
+      "  snapshot save --endpoints=127.0.0.1:2379 backup.db\n\n"
+      "With --data-dir, it reads a stopped member's database and WAL instead, and changes\n"
+      "neither. It needs room for a temporary copy of the database beside the file.";
+  auto source = std::make_shared<backup::offline::MemberDirectories>();
+  save.flags = {
+      {"data-dir", &source->data, "data directory of a stopped member"},
+      {"wal-dir", &source->wal, "its WAL directory, if that is not in the data directory"}};
+  save.run = [words, source](cli::Session& s) { return SaveSnapshot(s, *words, *source); };
   return {.name = "snapshot",
           .summary = "Saves, inspects and restores snapshots of one member",
           .commands = {save, StatusCommand(words), RestoreCommand(words)}};

@@ -129,6 +129,16 @@ TEST_P(StoredTest, TheDataDirectoryStartsAsTheSameMember) {
   EXPECT_EQ(status->header().cluster_id(), Id("cluster_id"));
 }
 
+TEST_P(StoredTest, TheDataDirectoryBecomesASnapshot) {
+  const std::string file = scratch_.path() + "/saved.db";
+  const CommandResult saved = RunCommand({Program("quoratectl"), "snapshot", "save", "-w", "json",
+                                          "--data-dir=" + scratch_.path() + "/data-dir", file});
+  ASSERT_EQ(saved.exit, 0) << saved.err;
+  EXPECT_EQ(nlohmann::json::parse(saved.out).at("revision"), Number("revision"));
+  ASSERT_NO_FATAL_FAILURE(RestoreAndStart({"snapshot", "restore", file}));
+  ExpectEveryKey();
+}
+
 TEST_P(StoredTest, TheSnapshotIsRestored) {
   ASSERT_NO_FATAL_FAILURE(
       RestoreAndStart({"snapshot", "restore", scratch_.path() + "/snapshot.db"}));
