@@ -13,6 +13,9 @@
 namespace quorate::server::guard {
 namespace {
 
+constexpr std::chrono::seconds kResponsePause{5};
+constexpr int kResponseAttempts = 60;
+
 using Json = nlohmann::ordered_json;
 
 constexpr std::string_view kStateHashName = "stateHash";
@@ -34,7 +37,7 @@ void DivergenceResponse::Execute(const HashQuery& query,
   context_.observer->Diverged();
   if (vote.kind == MajorityVote::Kind::kUndecided) {
     log::Error("found hash mismatch, and no majority agrees", {{"question", TextOf(query)}});
-    return RaiseCorrupt(MemberId{});
+    return RaiseCorrupt(MemberId{}, kResponseAttempts);
   }
   for (const MemberId member : vote.wrong) {
     const std::uint64_t value = answers.at(member);
@@ -45,13 +48,13 @@ void DivergenceResponse::Execute(const HashQuery& query,
     if (member == context_.self) {
       ExitDiverged(query, value, vote.right);
     } else {
-      ReportDivergence(member, query, value, vote.right);
+      ReportDivergence(member, query, value, vote.right, kResponseAttempts);
     }
   }
 }
 
 void DivergenceResponse::ReportDivergence(MemberId member, const HashQuery& query,
-                                          std::uint64_t value, std::uint64_t right) {
+                                          std::uint64_t value, std::uint64_t right, int attempts) {
   const auto roster = context_.cluster->roster();
   const membership::Member* found = roster->Find(member);
   if (found == nullptr) return;
@@ -62,18 +65,28 @@ void DivergenceResponse::ReportDivergence(MemberId member, const HashQuery& quer
                      {"majority", ToHex(right)}};
   context_.environment->PostTo(
       found->peer_urls, "/quorate/verdict", DumpJson(body),
-      [this, id = member, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
+      [=, this, id = member, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
         if (alive.expired()) return;
         // A member that stops at once may not answer. A member that does not know the path runs
         // etcd.
         log::Info(
             "told a member that it has diverged",
             {{"member", ToHex(id.value)}, {"answer", done.ok() ? *done : done.error().message}});
-        if (!done.ok() && done.error().code == Code::kNotFound) RaiseCorrupt(id);
+        if (done.ok() || done.error().code == Code::kFailedPrecondition) return;
+        if (done.error().code == Code::kNotFound) return RaiseCorrupt(id, kResponseAttempts);
+        if (attempts == 1) return;
+        RetryLater([=, this] { ReportDivergence(id, query, value, right, attempts - 1); });
       });
 }
 
-void DivergenceResponse::RaiseCorrupt(MemberId member) {
+void DivergenceResponse::RetryLater(std::function<void()> attempt) {
+  context_.environment->After(kResponsePause,
+                              [attempt = std::move(attempt), alive = std::weak_ptr<int>(alive_)] {
+                                if (!alive.expired()) attempt();
+                              });
+}
+
+void DivergenceResponse::RaiseCorrupt(MemberId member, int attempts) {
   const apply::Alarms::Alarm alarm(member, apply::AlarmKind::kCorrupt);
   for (const auto& raised : context_.applier->alarms().List(apply::AlarmKind::kCorrupt)) {
     if (raised == alarm) return;
@@ -85,8 +98,10 @@ void DivergenceResponse::RaiseCorrupt(MemberId member) {
   const std::uint64_t id = context_.node->NextRequestId();
   context_.node->Propose(
       id, apply::MakeRequest(apply::RequestField::kAlarm, request.SerializeAsString(), id),
-      [](const Result<std::string>& done) {
-        if (!done.ok()) log::Warn("failed to raise an alarm", {{"error", done.error().message}});
+      [=, this, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
+        if (done.ok() || alive.expired()) return;
+        log::Warn("failed to raise an alarm", {{"error", done.error().message}});
+        if (attempts > 1) RetryLater([=, this] { RaiseCorrupt(member, attempts - 1); });
       });
 }
 

@@ -7,6 +7,7 @@
 // cluster keeps serving. A diverged member that runs etcd does not know that request: for it the
 // leader raises etcd's CORRUPT alarm, which stops all writes. The leader also raises the alarm, for
 // member 0, when no majority agrees, because then it is unknown which members are correct.
+// A verdict or an alarm that is lost is repeated, because the next comparison may be an hour away.
 //
 // Ownership: borrows the context.
 // Thread: the peer loop, which is the raft+apply loop.
@@ -46,8 +47,9 @@ class DivergenceResponse {
 
  private:
   void ReportDivergence(MemberId member, const HashQuery& query, std::uint64_t value,
-                        std::uint64_t right);
-  void RaiseCorrupt(MemberId member);
+                        std::uint64_t right, int attempts);
+  void RaiseCorrupt(MemberId member, int attempts);
+  void RetryLater(std::function<void()> attempt);
   void ExitDiverged(const HashQuery& query, std::uint64_t value, std::uint64_t right);
   Status Examine(const HashQuery& query, std::uint64_t own, std::uint64_t value,
                  std::uint64_t right);
