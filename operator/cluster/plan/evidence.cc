@@ -33,7 +33,7 @@ std::string_view MeaningOf(std::int32_t code) {
     case ExitCode::kBootstrapForbidden:
       return "its data directory is empty";
     case ExitCode::kDataRolledBack:
-      return "its data is older than what it had acknowledged";
+      return "its data is older than what it had acknowledged, or contradicts the leader's";
     case ExitCode::kOk:
     case ExitCode::kStartFailed:
     case ExitCode::kBadCommandLine:
