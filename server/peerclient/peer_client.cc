@@ -101,6 +101,8 @@ struct Attempt : std::enable_shared_from_this<Attempt> {
   std::size_t next = 0;
 
   void Run(Error last) {
+    // A host name that does not resolve is no 404.
+    if (last.code == Code::kNotFound) last.code = Code::kUnavailable;
     if (next == urls.size()) return done(std::move(last));
     const auto endpoint = net::ParseUrl(urls[next++]);
     if (!endpoint.ok()) return Run(endpoint.error());

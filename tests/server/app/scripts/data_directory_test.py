@@ -230,6 +230,12 @@ class RollbackTest(ChangingClusterTest):
         self.start(NO_RESERVE, self.POD, size=3)
         self.assert_newest_copy_wins_in_every_order(self.ADOPTING_POD, self.ADOPTING_POD, self.SAVED_POD)
 
+    def test_a_voter_whose_name_does_not_resolve_yet_is_not_taken_for_etcd(self) -> None:
+        self.serve(1, LENIENT, self.POD)
+        self.ctl("member", "add", "m2", "--peer-urls=http://m2.invalid:2380")
+        self.kill(1)
+        self.start_restored(1, self.SAVED_POD)
+
     def test_two_volumes_of_three_resume_and_then_restart_without_waiting(self) -> None:
         self.start(NO_RESERVE, self.POD, size=3)
         self.copy_running_members()
