@@ -25,7 +25,7 @@ bool ContradictsCommitted(const Log& log, Position theirs) {
 // identifies an entry.
 bool HasOtherEntry(const Log& log, Position position, std::string_view digest) {
   const std::string ours = log.Matches(position) ? log.DigestAt(position.index) : "";
-  return !ours.empty() && !digest.empty() && ours != digest;
+  return ours.size() == digest.size() && ours != digest;
 }
 
 // A leader has all entries that were committed up to its term, unless a majority has lost data.

@@ -21,7 +21,18 @@ class MessageGenerator {
  public:
   MessageGenerator(sim::Prng& random, const Core& receiver) : random_(random), core_(receiver) {}
 
+  // A contradiction ends the receiver's part in the run, so most of them are drawn again.
   Message Make() {
+    while (true) {
+      Message message = MakeAny();
+      Core copy = core_;
+      copy.Step(message);
+      if (copy.TakeEffects().diverged_index == LogIndex{} || random_.Chance(50)) return message;
+    }
+  }
+
+ private:
+  Message MakeAny() {
     using enum MessageType;
     Message message;
     message.type = static_cast<MessageType>(random_.Below(kMessageTypeLast + 1));
@@ -44,7 +55,6 @@ class MessageGenerator {
     return message;
   }
 
- private:
   template <typename T, typename... More>
   T OneOf(T first, More... more) {
     return std::array{first, more...}.at(random_.Below(1 + sizeof...(more)));
