@@ -123,6 +123,8 @@ void AppendClusterCases(std::vector<Violations>& out) {
           OfClusterChange([](EtcdCluster& c) { Restore(c.spec).backup_ref = LocalRef{"b"}; }),
           OfClusterChange(
               [](EtcdCluster& c) { c.spec.bootstrap.emplace().migrate_from.emplace(); }),
+          OfClusterChange([](EtcdCluster& c) { c.spec.bootstrap.emplace().handover = "spring"; }),
+          OfCluster([](ClusterSpec& s) { s.bootstrap.emplace().handover = "spring"; }),
           TlsOffWithEtcd(),
           OfCluster([](ClusterSpec& s) {
             s.tls.cert_duration = std::chrono::minutes(30);

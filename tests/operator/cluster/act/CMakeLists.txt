@@ -9,6 +9,8 @@ quorate_test(operator_act SOURCES admission_test.cc self_healing_test.cc etcd_po
     pod_revision_test.cc pod_template_test.cc pod_test.cc restore_test.cc spec_change_test.cc total_loss_test.cc update_test.cc
     warnings_test.cc bad_spec_test.cc managed_source_test.cc upkeep_test.cc
   USES operated_cluster operator_controllers_cluster operator_controllers_restore LINKS vendor::json vendor::mimalloc LABELS unit sim COST 150)
+quorate_test(operator_planned_stop SOURCES planned_stop_test.cc
+  USES operated_cluster operator_controllers_cluster LINKS vendor::json vendor::mimalloc LABELS unit sim)
 quorate_test(operator_migration APART SOURCES checked_writer.cc migration_test.cc server_change_test.cc
   USES real_members operator_controllers_cluster LINKS vendor::json LABELS conformance TIMEOUT 120)
 add_dependencies(operator_migration_test quorate-server)

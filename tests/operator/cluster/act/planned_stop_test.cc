@@ -1,0 +1,256 @@
+// A cluster that hibernates, is deleted or moves ends its writes first. The pods of the store are
+// scripted here; tests/operator/disasters runs the real ones.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "backup/contract/closing.h"
+#include "operator/kube/resource.h"
+#include "tests/operator/cluster/act/operated_cluster.h"
+
+namespace quorate::op::act {
+namespace {
+
+using kube::Json;
+using ::testing::HasSubstr;
+namespace resources = kube::resources;
+
+class PlannedStopTest : public testing::Test {
+ protected:
+  void Begin(const char* version = "0.6.0") {
+    cluster_.nodes.run_job = [this](const Json& pod) { return RunJob(pod); };
+    Json store = kube::MakeObject(resources::kEtcdBackupStores, {"db", "s"});
+    store["spec"]["pvc"]["claimName"] = "backups";
+    cluster_.api.Put(resources::kEtcdBackupStores, store);
+    Patch({{"version", version}});
+    ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  }
+
+  sim::EtcdWorld::Exit RunJob(const Json& pod) {
+    if (store_is_down_) return {1, R"({"reason": "StoreUnreachable", "message": "no route"})"};
+    const std::string command = kube::Text(pod, "/spec/containers/0/command/2");
+    if (command == "resolve") return {0, backup_contract::FormatResolution(source_)};
+    if (command == "close") ++closings_;
+    if (pod.dump().find("--withdraw") != std::string::npos) handover_.withdrawn = true;
+    return {0, backup_contract::FormatHandoverState(handover_)};
+  }
+
+  void Patch(const Json& patch) {
+    cluster_.ChangeSpec([&](Json& spec) { spec.merge_patch(patch); });
+  }
+  void Pass(int times) {
+    for (int i = 0; i < times; ++i) cluster_.Pass();
+  }
+  testing::AssertionResult Until(const std::function<bool()>& condition) {
+    for (int i = 0; i < 200 && !condition(); ++i) cluster_.Pass();
+    return testing::AssertionResult(condition()) << cluster_.Trouble();
+  }
+  testing::AssertionResult Reaches(const std::string& phase) {
+    return Until([&] { return Field("/phase") == phase; });
+  }
+  std::string Field(const char* pointer) { return kube::Text(cluster_.Status(), pointer); }
+  std::int64_t ClosedRevision() { return kube::Number(cluster_.Status(), "/closedRevision"); }
+
+  // As the pod of a final backup does it.
+  void RunBackup(const std::string& name, const char* phase, const char* reason) {
+    ASSERT_TRUE(Until([&] {
+      return !cluster_.api.Peek(resources::kEtcdBackups, {"db", name}).is_null();
+    }));
+    cluster_.etcd.set_closed(true);
+    cluster_.api.Mutate(resources::kEtcdBackups, {"db", name}, [&](Json& backup) {
+      backup["status"] = {{"phase", phase},
+                          {"reason", reason},
+                          {"revision", cluster_.etcd.revision()},
+                          {"location", "db/a/uid/" + name}};
+    });
+  }
+
+  void HandOver() {
+    Patch(Json::parse(R"({"handover": {"name": "spring", "storeRef": {"name": "s"}}})"));
+    RunBackup("a-handover", "Completed", "Completed");
+    ASSERT_TRUE(
+        Until([&] { return kube::Flag(cluster_.Status(), "/history/position/closing/stored"); }));
+    ASSERT_TRUE(Reaches("Hibernated"));
+  }
+
+  void Recreate(const char* bootstrap) {
+    cluster_.api.Delete(resources::kEtcdClusters, ref_);
+    ASSERT_TRUE(Until([&] { return cluster_.api.Peek(resources::kEtcdClusters, ref_).is_null(); }));
+    cluster_.CreateAgain(Json::parse(bootstrap));
+    Patch({{"version", "0.6.0"}});
+  }
+
+  testing::AssertionResult Offers(const std::string& action) {
+    return Until([&] { return Field("/choices/0/action") == action; });
+  }
+  void Approve() {
+    const std::string id = Field("/choices/0/id");
+    cluster_.api.Mutate(resources::kEtcdClusters, ref_, [&](Json& object) {
+      object["metadata"]["annotations"]["quorate.dev/approve"] = id;
+    });
+  }
+
+  void RecreateWithSource(bool has_stopped) {
+    source_.newest = backup_contract::MakePosition({}, "initial", "cafe", 386);
+    source_.newest_revision = 386;
+    source_.has_stopped = has_stopped;
+    source_.points = {
+        {"old/a/uid/b", "initial", 386, "2026-01-01T00:00:00Z", false, "", source_.newest}};
+    Recreate(R"({"adopt": true,
+                 "restore": {"storeRef": {"name": "s"}, "path": "old/a", "newest": true}})");
+  }
+
+  const kube::ObjectRef ref_{"db", "a"};
+  OperatedCluster cluster_{1};
+  backup_contract::HandoverState handover_;
+  backup_contract::Resolution source_;
+  bool store_is_down_ = false;
+  int closings_ = 0;
+};
+
+TEST_F(PlannedStopTest, HibernationEndsWritesBeforeAnyPodStopsAndWakingAllowsThem) {
+  Begin();
+  cluster_.before_step = [&](const plan::Step& step) {
+    EXPECT_TRUE(cluster_.etcd.closed() || !std::holds_alternative<plan::DeletePod>(step));
+  };
+  Patch({{"replicas", 0}});
+  ASSERT_TRUE(Reaches("Hibernated"));
+  EXPECT_EQ(ClosedRevision(), cluster_.etcd.revision());
+  Patch({{"replicas", 3}});
+  ASSERT_TRUE(Reaches("Ready"));
+  EXPECT_FALSE(cluster_.etcd.closed());
+  EXPECT_EQ(ClosedRevision(), 0);
+  for (const Json& claim : cluster_.api.All(resources::kPersistentVolumeClaims, "db"))
+    EXPECT_THAT(claim.dump(), testing::Not(HasSubstr("closing")));
+}
+
+TEST_F(PlannedStopTest, OlderMembersStopUnclosedAndTheStatusSaysSo) {
+  Begin("0.5.0");
+  Patch({{"replicas", 0}});
+  ASSERT_TRUE(Reaches("Hibernated"));
+  EXPECT_FALSE(cluster_.etcd.closed());
+  EXPECT_THAT(Field("/message"), HasSubstr("backups may lack the last writes"));
+}
+
+TEST_F(PlannedStopTest, AnOlderClusterWakesReadOnlyForItsFinalBackup) {
+  Begin("0.5.0");
+  Patch({{"replicas", 0}});
+  ASSERT_TRUE(Reaches("Hibernated"));
+  Patch(Json::parse(R"({"deletion": {"backupStoreRef": {"name": "s"}}})"));
+  cluster_.api.Delete(resources::kEtcdClusters, ref_);
+  ASSERT_TRUE(Until([&] { return cluster_.MemberNames().size() == 3; }));
+  for (const std::string& name : cluster_.MemberNames()) {
+    EXPECT_THAT(cluster_.Pod(name).dump(), HasSubstr("QUORATE_READ_ONLY"));
+    EXPECT_NE(kube::Label(cluster_.Pod(name), "quorate.dev/role"), "voter");
+  }
+}
+
+TEST_F(PlannedStopTest, AnArchiveStoreThatIsDownDoesNotPreventHibernation) {
+  Begin();
+  store_is_down_ = true;
+  Patch(Json::parse(R"({"replicas": 0, "archive": {"storeRef": {"name": "s"}}})"));
+  ASSERT_TRUE(Reaches("Hibernated"));
+  EXPECT_THAT(Field("/message"), HasSubstr("EtcdBackupStore s may lack the last writes: no route"));
+}
+
+TEST_F(PlannedStopTest, AFailedAttemptOfTheFinalBackupReopensTheCluster) {
+  Begin();
+  Patch(Json::parse(R"({"replicas": 0, "deletion": {"backupStoreRef": {"name": "s"}}})"));
+  Pass(10);
+  EXPECT_FALSE(cluster_.etcd.closed());
+  RunBackup("a-sleep", "Running", "Running");
+  Pass(10);
+  EXPECT_TRUE(cluster_.etcd.closed());
+  RunBackup("a-sleep", "Running", "StoreUnreachable");
+  Pass(2);
+  EXPECT_FALSE(cluster_.etcd.closed());
+  RunBackup("a-sleep", "Completed", "Completed");
+  ASSERT_TRUE(Reaches("Hibernated"));
+  EXPECT_EQ(closings_, 1);
+}
+
+TEST_F(PlannedStopTest, ABackupIsNotFinalIfWritesFollowedIt) {
+  Begin();
+  Patch(Json::parse(R"({"deletion": {"backupStoreRef": {"name": "s"}}})"));
+  cluster_.api.Delete(resources::kEtcdClusters, ref_);
+  RunBackup("a-last", "Completed", "Completed");
+  cluster_.etcd.set_closed(false);
+  Pass(10);
+  EXPECT_EQ(cluster_.MemberNames().size(), 3U);
+  RunBackup("a-last-2", "Completed", "Completed");
+  EXPECT_TRUE(Until([&] { return cluster_.api.Peek(resources::kEtcdClusters, ref_).is_null(); }));
+}
+
+TEST_F(PlannedStopTest, AnApprovalToReopenLapsesIfTheTargetTakesTheDataFirst) {
+  Begin();
+  HandOver();
+  Patch({{"handover", nullptr}});
+  ASSERT_TRUE(Offers("Reopen"));
+  EXPECT_EQ(Field("/choices/0/risks/0"), "");
+  handover_.receipts = {{"shop/a/uid", "2026-01-01T00:00:00Z"}};
+  Approve();
+  Pass(60);
+  EXPECT_EQ(Field("/choices/0/risks/0"), "TwoWriters");
+  EXPECT_THAT(Field("/choices/0/warning"), HasSubstr("shop/a/uid"));
+  EXPECT_THAT(cluster_.MemberNames(), testing::IsEmpty());
+  Approve();
+  ASSERT_TRUE(Reaches("Ready"));
+  EXPECT_FALSE(cluster_.etcd.closed());
+}
+
+TEST_F(PlannedStopTest, AClusterThatIsCreatedOnHandedOverVolumesStaysStopped) {
+  Begin();
+  HandOver();
+  Recreate(R"({"adopt": true})");
+  ASSERT_TRUE(Offers("Reopen"));
+  EXPECT_TRUE(cluster_.etcd.closed());
+  EXPECT_FALSE(handover_.withdrawn);
+  Approve();
+  ASSERT_TRUE(Reaches("Ready"));
+  EXPECT_TRUE(handover_.withdrawn);
+  EXPECT_FALSE(cluster_.etcd.closed());
+}
+
+TEST_F(PlannedStopTest, LeftoverVolumesDoNotWinOverASourceThatHasStopped) {
+  Begin();
+  RecreateWithSource(/*has_stopped=*/true);
+  ASSERT_TRUE(Offers("Restore"));
+  EXPECT_EQ(Field("/choices/0/risks/0"), "NewerCopy");
+  EXPECT_EQ(Field("/choices/1/action"), "Adopt");
+  EXPECT_THAT(Field("/choices/1/warning"), HasSubstr("386"));
+}
+
+TEST_F(PlannedStopTest, ACopyWhoseSourceStillRunsResumesOnItsVolumes) {
+  Begin();
+  const std::string id = Field("/clusterID");
+  RecreateWithSource(/*has_stopped=*/false);
+  ASSERT_TRUE(Reaches("Adopting"));
+  ASSERT_TRUE(Reaches("Ready"));
+  EXPECT_EQ(Field("/clusterID"), id);
+  EXPECT_FALSE(cluster_.etcd.closed());
+}
+
+TEST_F(PlannedStopTest, CurrentVolumesResumeWhileTheirOwnStoreIsDown) {
+  Begin();
+  store_is_down_ = true;
+  Recreate(R"({"adopt": true,
+               "restore": {"storeRef": {"name": "s"}, "path": "db/a", "newest": true}})");
+  EXPECT_TRUE(Reaches("Ready"));
+}
+
+TEST_F(PlannedStopTest, TheTargetOfAMoveAsksBeforeItIgnoresVolumesWithOtherWrites) {
+  Begin();
+  Recreate(R"({"adopt": true, "handover": "spring",
+               "restore": {"storeRef": {"name": "s"}, "path": "old/a", "newest": true}})");
+  ASSERT_TRUE(Offers("Restore"));
+  EXPECT_EQ(cluster_.Status()["choices"].size(), 1U);
+  Approve();
+  ASSERT_TRUE(Until([&] { return !cluster_.MemberNames().empty(); }));
+  EXPECT_THAT(cluster_.Pod(cluster_.MemberNames().front()).dump(), HasSubstr("QUORATE_HANDOVER"));
+}
+
+}  // namespace
+}  // namespace quorate::op::act
