@@ -92,6 +92,7 @@ nav:
       - Maintenance tasks: operate/tasks.md
       - Fleets: operate/fleets.md
       - GitOps with Argo CD and Flux: operate/gitops.md
+      - Planned stops: operate/planned-stops.md
       - Moving a cluster: operate/move.md
       - Deleting a cluster: operate/deletion.md
       - Running upstream etcd: operate/etcd-images.md
