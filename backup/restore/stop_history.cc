@@ -70,8 +70,9 @@ Status StopHistory::AddContents(objectstore::ObjectStore& store, const std::stri
 
 std::vector<Move> StopHistory::StandingMoves() const {
   std::vector<Move> moves = moves_;
-  std::erase_if(
-      moves, [&](const Move& move) { return move.state.withdrawn || HasContinued(move.source); });
+  std::erase_if(moves, [&](const Move& move) {
+    return (move.state.withdrawn && move.state.receipts.empty()) || HasContinued(move.source);
+  });
   // Each target starts above the revisions of its source.
   std::ranges::sort(moves, std::greater(),
                     [](const Move& move) { return move.source.closing.revision; });

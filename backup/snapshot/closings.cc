@@ -182,7 +182,7 @@ Status HandoverRecords::CheckOpenTo(const Handover& handover, const std::string&
                  backup_contract::kReasonHandoverWithdrawn};
   }
   for (const backup_contract::HandoverReceipt& receipt : handover.state.receipts) {
-    if (FolderAbove(receipt.folder) == taker) continue;
+    if (FolderAbove(receipt.folder) == taker || receipt.folder == taker) continue;
     return Error{Code::kFailedPrecondition,
                  Describe() + " was taken by " + receipt.folder +
                      "; to make a copy, restore a named backup instead",
@@ -196,7 +196,8 @@ Status HandoverRecords::CheckOpenTo(const Handover& handover, const std::string&
 }
 
 Status HandoverRecords::Take(const backup_contract::HandoverReceipt& receipt) const {
-  const std::string taker = FolderAbove(receipt.folder);
+  // A cluster with the same name may run in another Kubernetes, or have used another store since.
+  const std::string& taker = receipt.folder;
   // A cluster that comes too late leaves no receipt, which would alarm the others.
   const Handover before = TRY(Read());
   TRY(CheckOpenTo(before, taker));

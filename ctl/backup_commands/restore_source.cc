@@ -69,7 +69,8 @@ Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStor
     return backup::failure::BadArguments("--timeline needs --revision or --time");
   const std::string location = TRY(run.Location());
   const backup::restore::SourceOptions options = TRY(MakeSourceOptions(run, found));
-  if (target.newest) TRY(backup::restore::CheckNotHandedOver(*found.store, location, options));
+  if (target.newest || (!target.given() && location.ends_with("/latest")))
+    TRY(backup::restore::CheckNotHandedOver(*found.store, location, options));
   Source source = TRY(backup::restore::OpenSource(*found.store, location, target, options));
   if (!source.warning.empty()) session.err() << source.warning << "\n";
   return source;

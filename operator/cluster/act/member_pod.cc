@@ -148,7 +148,7 @@ Json RestoreContainer(const Context& context, const plan::Desired& desired,
   };
   set(backup_contract::kTargetClusterVariable, desired.ns() + "/" + desired.name());
   const bool in_place = desired.history.order || !desired.history.last_restore.restore.empty();
-  if (!in_place && source.newest.value_or(false))
+  if (!in_place && (source.newest.value_or(false) || source.path.ends_with("/latest")))
     set(backup_contract::kNewClusterVariable, desired.ns() + "/" + desired.name());
   if (const auto& bootstrap = desired.spec().bootstrap;
       !in_place && bootstrap && !bootstrap->handover.empty()) {

@@ -143,7 +143,8 @@ TEST(HandoverRecordsTest, ALateTargetLeavesNoReceiptAndADamagedOneCounts) {
   Bucket bucket;
   EXPECT_TRUE(RunParty(Taker("b/db/1"), bucket));
   EXPECT_FALSE(RunParty(Taker("c/db/2"), bucket));
-  EXPECT_TRUE(RunParty(Taker("b/db/3"), bucket));
+  EXPECT_FALSE(RunParty(Taker("b/db/3"), bucket));
+  EXPECT_TRUE(RunParty(Taker("b/db/1"), bucket));
   for (auto& [key, bytes] : bucket.objects) bytes = "{";
   EXPECT_FALSE(RunParty(Withdrawer(), bucket));
 }

@@ -240,13 +240,19 @@ TEST_F(HandoverTest, TrialCopiesAffectNeitherTheMoveNorARecreatedTarget) {
   Back(trial);
   Site& target = NewSite("b");
   EXPECT_THAT(Restore(target), testing::AllOf(HasDataOf(source_), Not(HasSubstr("newer"))));
-  EXPECT_THAT(Restore(NewSite("b")), HasDataOf(source_));
+  EXPECT_THAT(Restore(NewSite("b")), FailsWith("HandedOver")) << "the first one may have writes";
   Form(target, source_);
   Back(trial);
   EXPECT_THAT(Restore(NewSite("b")), HasDataOf(target));
   const Site& again = Form(sites_.back(), target);
   EXPECT_THAT(Restore(NewSite("b")), HasDataOf(again));
   EXPECT_EQ(Resolve(VariablesOf(again, "x")).points.at(0).location, again.backup);
+}
+
+TEST_F(HandoverTest, AWithdrawalAfterTheReceiptDoesNotReleaseTheSourcesName) {
+  Move(source_, "b", "x", 0);
+  ASSERT_FALSE(Withdraw().receipts.empty());
+  EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
 }
 
 TEST_F(HandoverTest, OnlyTheTargetGetsTheNewestStateAfterAMove) {
