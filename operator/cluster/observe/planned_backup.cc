@@ -37,8 +37,8 @@ Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desi
     if (backup.meta.deleted || backup.spec.store_ref != store || !belongs(backup)) continue;
     found.phase = backup.status.phase;
     found.problem = backup.status.message;
-    found.running =
-        backup.status.phase == api::BackupPhase::kRunning && backup.status.reason == "Running";
+    found.running = backup.status.phase == api::BackupPhase::kRunning &&
+                    backup.status.reason == "Running" && backup.status.message.empty();
     found.closes = backup.meta.annotations.contains(model::kAnnotationClosesFor);
     found.revision = backup.status.revision;
     found.location = backup.status.location;

@@ -44,7 +44,9 @@ bool IsClosed(const View& view) {
 
 bool IsStoringClosing(const View& view) {
   const std::optional<model::Closing>& closing = ClosingOf(view);
-  if (!closing || closing->stored.has_value()) return false;
+  if (!closing || closing->stored == true) return false;
+  // A source that was deleted before it could make its offer makes it when it is created again.
+  if (closing->stored == false && (!IsHandedOver(view) || view.desired().deleted())) return false;
   if (!IsHandedOver(view)) return view.desired().deleted() || view.spec().replicas == 0;
   // A closed member still serves reads and renews leases, which is wrong once the target writes.
   return std::ranges::all_of(view.members(), [](const MemberView& member) {

@@ -1,5 +1,6 @@
 #include "operator/cluster/plan/older_data.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "operator/cluster/plan/last_members.h"
@@ -10,6 +11,29 @@ namespace quorate::op::plan {
 bool MayLackItsTimelines(const View& view) {
   return model::TimelinesOf(view.desired().cluster, view.desired().history).empty() &&
          WasAdopted(view);
+}
+
+backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume,
+                                        const backup_contract::Position& source) {
+  backup_contract::Position position = PositionOf(volume);
+  if (!position.known() || !source.known()) return position;
+  const std::vector<model::Timeline>& timelines = volume.position->timelines;
+  if (timelines.empty()) {
+    const bool may_be_restored = position.revision_max > model::kRevisionBumpMin;
+    return may_be_restored && !DescendsFrom(source, position) ? backup_contract::Position()
+                                                              : position;
+  }
+  const auto is_complete = [](const model::Timeline& timeline) {
+    return !timeline.source_cluster.empty() || !timeline.parent_cluster.empty();
+  };
+  if (std::ranges::all_of(timelines, is_complete) || DescendsFrom(source, position))
+    return position;
+  const bool is_copy = timelines.size() == 1 && position.spans.size() == 2 &&
+                       timelines.front().source.starts_with(view.observed().restore.path + "/");
+  if (!is_copy) return {};
+  std::string& parent = position.spans.back().timeline;
+  if (parent == backup_contract::kInitialTimeline) parent = source.spans.back().timeline;
+  return position;
 }
 
 bool SeemsNewer(const api::Choice& choice, const api::Choice& other) {

@@ -238,14 +238,14 @@ void NoteCommonRisks(const View& view, Loss loss, const QuorumAssessment& quorum
 }
 
 // Compares current PVCs with the source that the manifest names. Returns whether they are behind.
-bool CompareWithSource(const View& view, const StoreAnswer& answer, Candidate& adoption,
-                       Candidates& restores) {
+bool CompareWithSource(const View& view, const StoreAnswer& answer, const VolumeSet& set,
+                       Candidate& adoption, Candidates& restores) {
   const backup_contract::Resolution& source = *answer.resolution;
   // A cluster resumes without its own store. Another cluster may have stopped for a move.
   const bool is_unread = source.obstacle && source.newest_revision == 0 && source.points.empty() &&
                          ConcernOf(*source.obstacle) == Concern::kUnreadableStore;
   if (is_unread && answer.of_source && adoption.position.known()) NoteObstacle(answer, adoption);
-  const Order order = Compare(adoption.position, source.newest);
+  const Order order = Compare(GuessPosition(view, *set.newest, source.newest), source.newest);
   if (order != Order::kContained && order != Order::kDiverged) return false;
   // A copy whose source still runs is a cluster of its own.
   if (!source.has_stopped && !DescendsFrom(source.newest, adoption.position)) return false;
@@ -273,7 +273,7 @@ void InsertAdoptions(const View& view, Candidates& all) {
     if (is_behind) adoption.Add(Concern::kStoreMayBeNewer);
     for (const StoreAnswer& answer : view.observed().loss.stores) {
       if (is_current) {
-        is_behind |= CompareWithSource(view, answer, adoption, all);
+        is_behind |= CompareWithSource(view, answer, set, adoption, all);
       } else {
         NoteObstacle(answer, adoption);
       }

@@ -1,5 +1,7 @@
 #include "operator/controllers/cluster/closing_observer.h"
 
+#include <algorithm>
+
 #include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
 #include "operator/api/json.h"
@@ -19,9 +21,13 @@ using plan::ClosingJob;
 constexpr std::chrono::seconds kOfferRetryPause{5};
 constexpr std::chrono::minutes kPodStartTimeMax{1};
 constexpr std::chrono::minutes kClosingJobTimeMax{2};
-constexpr std::chrono::seconds kHandoverAnswerAgeMax{30};
-// Once the target has the data, a forgotten source may wait for months.
-constexpr std::chrono::hours kReceiptAgeMax{1};
+constexpr std::chrono::seconds kHandoverAnswerAgeMin{30};
+
+// A forgotten source may wait for months, so the pauses between its pods grow.
+std::chrono::seconds GrowingPause(const plan::View& view, std::chrono::seconds first) {
+  return std::clamp<std::chrono::seconds>((view.now() - plan::ClosingOf(view)->time) / 10, first,
+                                          std::chrono::minutes(10));
+}
 
 std::string NameFolder(const plan::View& view) {
   return view.desired().ns() + "/" + view.desired().name();
@@ -91,7 +97,8 @@ Result<std::vector<ClosingJob>> ClosingObserver::StoreClosing(const plan::View& 
     const bool has_archive = cluster.spec.archive && cluster.spec.archive->store_ref.name == store;
     if (store != closing.store && !has_archive) state = {store, ClosingJob::State::kDone};
     const auto* failed = job.As<backup::JobFailed>();
-    const bool has_paused = failed == nullptr || failed->finished <= view.now() - kOfferRetryPause;
+    const bool has_paused =
+        failed == nullptr || failed->finished <= view.now() - GrowingPause(view, kOfferRetryPause);
     if (plan::IsHandedOver(view) && store == closing.store && has_paused) TRY(jobs_.Delete(job));
   }
   return states;
@@ -110,9 +117,7 @@ Result<std::optional<plan::HandoverAnswer>> ClosingObserver::AskAboutHandover(
   std::optional<plan::HandoverAnswer>& answer = last->answer;
   const bool withdraws = answer && plan::IsApproved(view, plan::ReopenChoice(view, *answer).id);
   if (answer) {
-    const bool is_taken = answer->state && !answer->state->receipts.empty();
-    const bool is_recent =
-        view.now() < last->time + (is_taken ? kReceiptAgeMax : kHandoverAnswerAgeMax);
+    const bool is_recent = view.now() < last->time + GrowingPause(view, kHandoverAnswerAgeMin);
     if (withdraws ? answer->after_withdrawal : is_recent) return answer;
   }
   std::vector<std::string> command = {backup_contract::kHandoverCommand, NameFolder(view),

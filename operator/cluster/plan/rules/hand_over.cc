@@ -67,11 +67,11 @@ Verdict Reopen(const View& view) {
   if (!view.formed()) return std::nullopt;
   if (IsHandedOver(view)) return ReopenIfApproved(view);
   if (Verdict record = RecordHandoverOfVolumes(view)) return record;
-  if (view.spec().replicas == 0 || (view.spec().handover && !ObstacleToHandover(view)))
-    return std::nullopt;
-  const std::string why = "no stop is planned, so the timeline is reopened";
+  if (view.spec().replicas == 0) return std::nullopt;
+  const std::string why = "the cluster is to serve, so its timeline is reopened";
   if (ClosingOf(view)) return kReopen.Act(RecordClosing{}, "", why, {"AllowWrites"});
-  if (IsClosed(view)) return kReopen.Act(AllowWrites{}, "", why);
+  const bool hands_over = view.spec().handover && !ObstacleToHandover(view);
+  if (IsClosed(view) && !hands_over) return kReopen.Act(AllowWrites{}, "", why);
   return std::nullopt;
 }
 

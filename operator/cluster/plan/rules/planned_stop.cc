@@ -50,10 +50,15 @@ Verdict AwaitClosing(const View& view, const PlanMaker& plans, const std::string
   const std::optional<model::PlannedStop> stop = model::PlannedStopOf(view.desired().cluster);
   if (!stop || IsHandedOver(view)) return std::nullopt;
   const ServerFacts* const server = MostAdvancedServer(view);
-  if (ClosingOf(view) && server != nullptr && server->revision > ClosingOf(view)->revision)
-    return plans.Act(RecordClosing{}, "", why + "; somebody has reopened the cluster");
+  // Somebody has reopened the cluster, or has set its volumes back. A member that has just started
+  // may still be applying its log, but then it is not closed yet.
+  if (ClosingOf(view) && server != nullptr &&
+      (server->revision > ClosingOf(view)->revision ||
+       (server->closed && server->revision < ClosingOf(view)->revision)))
+    return plans.Act(RecordClosing{}, "", why + "; the members are not at the closing revision");
   if (Verdict backup = AwaitFinalBackup(view, plans, why, *stop)) {
-    const bool stays_closed = ClosingOf(view) || view.observed().last_backup.running;
+    const bool stays_closed = ClosingOf(view) || view.desired().wakes_for_deletion() ||
+                              view.observed().last_backup.running;
     if (backup->step() || stays_closed || !IsClosed(view)) return backup;
     return plans.Act(AllowWrites{}, "", why + "; the cluster serves until its backup can be taken");
   }
@@ -66,6 +71,7 @@ Verdict AwaitStores(const View& view, const PlanMaker& plans, const std::string&
   model::Closing closing = *ClosingOf(view);
   const bool is_late = view.now() >= closing.time + kStoreTimeMax;
   closing.stored = true;
+  closing.problem.clear();
   for (const ClosingJob& job : view.observed().closing.jobs) {
     if (job.state == ClosingJob::State::kDone) continue;
     const std::string store = "EtcdBackupStore " + job.store;

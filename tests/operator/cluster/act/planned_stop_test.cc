@@ -223,6 +223,31 @@ TEST_F(PlannedStopTest, LeftoverVolumesDoNotWinOverASourceThatHasStopped) {
   EXPECT_THAT(Field("/choices/1/warning"), HasSubstr("386"));
 }
 
+TEST_F(PlannedStopTest, AClusterThatAnOlderReleaseRebuiltResumesOnItsVolumes) {
+  Begin();
+  cluster_.api.Mutate(resources::kEtcdClusters, ref_, [](Json& object) {
+    object["metadata"]["annotations"]["quorate.dev/timelines"] =
+        R"([{"id": "t1", "parent": "initial", "cause": "Restore", "start": "2026-01-01T00:00:00Z",
+             "source": "old/a/uid/b", "sourceTimeline": "initial", "branchRevision": 386,
+             "startRevision": 2}])";
+  });
+  Pass(5);
+  RecreateWithSource(/*has_stopped=*/true);
+  ASSERT_TRUE(Reaches("Ready"));
+  EXPECT_EQ(Field("/history/timelines/0/id"), "t1");
+}
+
+TEST_F(PlannedStopTest, ASourceThatWasDeletedBeforeItsOfferMakesItWhenItIsCreatedAgain) {
+  Begin();
+  store_is_down_ = true;
+  Patch(Json::parse(R"({"handover": {"name": "spring", "storeRef": {"name": "s"}}})"));
+  RunBackup("a-handover", "Completed", "Completed");
+  ASSERT_TRUE(Until([&] { return ClosedRevision() != 0; }));
+  Recreate(R"({"adopt": true})");
+  store_is_down_ = false;
+  EXPECT_TRUE(Until([&] { return closings_ > 0; }));
+}
+
 TEST_F(PlannedStopTest, ACopyWhoseSourceStillRunsResumesOnItsVolumes) {
   Begin();
   const std::string id = Field("/clusterID");
