@@ -224,6 +224,18 @@ void NoteNewerVolumes(const View& view, Loss loss, Candidate& restore) {
   if (!newer.empty()) restore.Add(Concern::kVolumesMayBeNewer, NamesOf(newer));
 }
 
+// A target with the same namespace and name stores its data where this cluster looks for its own.
+void NoteHandoverOfVolumes(const View& view, Candidate& restore) {
+  for (const VolumeSet& set : EarlierVolumeSets(view)) {
+    const auto& position = set.newest->position;
+    if (set.recency != Recency::kCurrent || !position) continue;
+    const auto& closing = position->record.closing;
+    if (closing && position->record.IsHandedOver())
+      restore.Add(Concern::kHandedOver, closing->store,
+                  "(the target of handover " + closing->handover + ")");
+  }
+}
+
 // What the user must know whichever copy is taken.
 void NoteCommonRisks(const View& view, Loss loss, const QuorumAssessment& quorum, Candidate& copy) {
   if (!quorum.machines.empty()) copy.Add(Concern::kMachinesMayRun, quorum.machines);
@@ -237,6 +249,25 @@ void NoteCommonRisks(const View& view, Loss loss, const QuorumAssessment& quorum
   for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, copy);
 }
 
+// The PVCs of a cluster that was created from a backup know only the timeline of that backup.
+backup_contract::Position WithStoredAncestors(const View& view,
+                                              backup_contract::Position position) {
+  const auto extend = [&](const backup_contract::Position& stored) {
+    if (!DescendsFrom(position, stored)) return;
+    const auto oldest = std::ranges::find(stored.spans, position.spans.back().timeline,
+                                          &backup_contract::Span::timeline);
+    if (oldest == stored.spans.end() || position.spans.back().last < oldest->start) return;
+    position.spans.insert(position.spans.end(), oldest + 1, stored.spans.end());
+    std::ranges::copy(stored.replaced, std::back_inserter(position.replaced));
+  };
+  for (const StoreAnswer& answer : view.observed().loss.stores) {
+    if (answer.of_source) continue;
+    extend(answer.resolution->newest);
+    for (const auto& point : answer.resolution->points) extend(point.position);
+  }
+  return position;
+}
+
 // Compares current PVCs with the source that the manifest names. Returns whether they are behind.
 bool CompareWithSource(const View& view, const StoreAnswer& answer, const VolumeSet& set,
                        Candidate& adoption, Candidates& restores) {
@@ -245,7 +276,8 @@ bool CompareWithSource(const View& view, const StoreAnswer& answer, const Volume
   const bool is_unread = source.obstacle && source.newest_revision == 0 && source.points.empty() &&
                          ConcernOf(*source.obstacle) == Concern::kUnreadableStore;
   if (is_unread && answer.of_source && adoption.position.known()) NoteObstacle(answer, adoption);
-  const Order order = Compare(GuessPosition(view, *set.newest, source.newest), source.newest);
+  const Order order = Compare(
+      WithStoredAncestors(view, GuessPosition(view, *set.newest, source.newest)), source.newest);
   if (order != Order::kContained && order != Order::kDiverged) return false;
   // A copy whose source still runs is a cluster of its own.
   if (!source.has_stopped && !DescendsFrom(source.newest, adoption.position)) return false;
@@ -296,6 +328,7 @@ std::vector<Choice> RankChoices(const View& view, Loss loss) {
   const bool can_undo = loss == Loss::kFailedRestore && !ObstacleToUndoRestore(view);
   for (Candidate& copy : all) {
     if (copy.choice.action == ChoiceAction::kRestore) NoteNewerVolumes(view, loss, copy);
+    if (loss == Loss::kRecreated) NoteHandoverOfVolumes(view, copy);
     NoteCommonRisks(view, loss, quorum, copy);
     copy.choice.undoable = can_undo;
   }

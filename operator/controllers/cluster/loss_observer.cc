@@ -54,6 +54,13 @@ bool KnowsItsFolders(const plan::View& view, const std::vector<api::EtcdBackup>&
   });
 }
 
+// Then only that folder tells how the current PVCs descend from another cluster.
+bool HasVolumesFromOwnFolder(const plan::View& view) {
+  const auto& position = plan::EarlierVolumeSets(view).front().newest->position;
+  return position && !position->timelines.empty() &&
+         ClusterFolderOf(position->timelines.front().source) == OwnFolder(view);
+}
+
 Resolution NoAnswer(std::string reason, std::string message) {
   return {.obstacle = backup_contract::Obstacle{std::move(reason), std::move(message)}};
 }
@@ -143,7 +150,12 @@ Result<std::vector<LossObserver::Subject>> LossObserver::FindSubjects(
   const std::vector<std::string> parts = strings::Split(source.path, '/');
   const bool names_uid = plan::AsksForNewestState(view) && parts.size() == 3;
   Subject named{pod_name("-source-resolve"), source.store_name, folder, names_uid ? parts[2] : ""};
-  if (plan::FindStoresToAsk(view) == plan::StoresToAsk::kNamedSource) return std::vector{named};
+  if (plan::FindStoresToAsk(view) == plan::StoresToAsk::kNamedSource) {
+    std::vector subjects{named};
+    if (folder != OwnFolder(view) && HasVolumesFromOwnFolder(view))
+      subjects.push_back({pod_name("-resolve-" + named.store), named.store, OwnFolder(view), ""});
+    return subjects;
+  }
 
   std::set<std::string> stores = TRY(StoresWrittenBy(cached_, cluster, backups));
   const auto& bootstrap = cluster.spec.bootstrap;

@@ -91,6 +91,7 @@ void Drill::CheckNewDatabase() {
          ", but the warning is: " + expected.warning);
   Log("the newest state was " + Describe(expected.at_least));
   Count(expected.event + ": another state, with a warning");
+  if (expected.is_planned) is_over_ = true;  // the later events expect a store without such a fork
 }
 
 void Drill::AwaitService() {
@@ -165,7 +166,8 @@ bool Drill::ApproveRestores() {
     expected_.warning += kube::Text(restore, "/status/choices/0/warning");
     scene().api.Mutate(resources::kEtcdRestores, kube::RefOf(restore),
                        [&](Json& approved) { approved["metadata"]["annotations"][kApprove] = id; });
-    if (options_.has_mishaps && random_.Chance(150)) DamageObject();  // after the test restore
+    if (options_.has_mishaps && !expected_.is_planned && random_.Chance(150))
+      DamageObject();  // after the test restore
   }
   return is_running;
 }
@@ -186,7 +188,8 @@ bool Drill::ApproveFirstChoice() {
   if (action == "UndoRecovery" || action == "Update") return false;
   if (id == kube::Annotation(cluster, kApprove)) return true;
   const std::set<std::string> risks = RisksOf(*choice);
-  // The target of a handover tries again by itself after an outage of the store.
+  // After a planned stop, the user waits for the store, and for the target to take its handover.
+  if (expected_.is_planned && risks.contains("UnreadableStore")) return true;
   if (expected_.is_planned && !handover_.empty() && risks.contains("TwoWriters")) return true;
   Log("approving " + id + " of " + choices->dump());
   Count("choice: " + action);
