@@ -11,6 +11,9 @@
 //
 // A put without an answer may or may not have happened: it is counted, and no claim is made about
 // it.
+//
+// With --journal FILE it reads nothing, and appends "KEY VALUE UNIX_MS" to that file for each
+// acknowledged put. That is for a cluster that stops, and whose writes must be served elsewhere.
 #include <atomic>
 #include <chrono>
 #include <csignal>
@@ -45,6 +48,7 @@ struct Settings {
   std::string endpoint;
   std::optional<etcdclient::TlsOptions> tls;
   std::string report;
+  std::optional<std::string> journal;
   std::string prefix = "checker";
   int threads = 4;
 };
@@ -99,6 +103,7 @@ class Writer {
                                           .tls = settings.tls,
                                           .call_timeout = milliseconds(10000)});
     if (client.ok()) client_ = std::move(client).value();
+    if (settings.journal) journal_.emplace(*settings.journal, std::ios::app);
   }
 
   bool ready() const { return client_ != nullptr; }
@@ -112,7 +117,7 @@ class Writer {
       // begin well within the three seconds that a story allows for an election.
       if (client_->Put(request, {.timeout = milliseconds(1000)}).ok()) {
         tally_.Acknowledge();
-        written_.emplace_back(request.key(), request.value());
+        Remember(request);
         // Some hundred writes a second show every gap, and leave the processors to the cluster.
         std::this_thread::sleep_for(milliseconds(12));
       } else {
@@ -124,6 +129,7 @@ class Writer {
   }
 
   void VerifyAll() {
+    if (journal_) return;
     auto present = ReadBack();
     if (!present.ok()) {
       tally_.lost += static_cast<std::int64_t>(written_.size());
@@ -140,6 +146,15 @@ class Writer {
   }
 
  private:
+  void Remember(const etcdserverpb::PutRequest& put) {
+    if (!journal_) {
+      written_.emplace_back(put.key(), put.value());
+      return;
+    }
+    const auto now = std::chrono::system_clock::now().time_since_epoch() / milliseconds(1);
+    *journal_ << put.key() << ' ' << put.value() << ' ' << now << '\n' << std::flush;
+  }
+
   static std::string Describe(const Result<std::optional<std::string>>& got) {
     if (!got.ok()) return "unreadable: " + std::string(got.error().message);
     return got.value() ? "another value: " + *got.value() : "absent";
@@ -174,6 +189,7 @@ class Writer {
   std::minstd_rand random_;
   std::unique_ptr<etcdclient::Client> client_;
   std::vector<std::pair<std::string, std::string>> written_;
+  std::optional<std::ofstream> journal_;
 };
 
 void WriteReport(const std::string& path, const Tally& tally) {
@@ -232,13 +248,14 @@ int main(int argc, char** argv) {
     if (name == "--endpoint") settings.endpoint = value;
     if (name == "--report") settings.report = value;
     if (name == "--certificates") settings.tls = quorate::ReadCertificates(value);
+    if (name == "--journal") settings.journal = value;
     if (name == "--prefix") settings.prefix = value;
     if (name == "--threads") settings.threads = std::atoi(value.c_str());
   }
   if (settings.endpoint.empty() || settings.report.empty() || settings.threads < 1) {
     std::fputs(
         "usage: quorate-checker --endpoint URL --report FILE [--certificates FOLDER] [--prefix P] "
-        "[--threads N]\n",
+        "[--threads N] [--journal FILE]\n",
         stderr);
     return 2;
   }

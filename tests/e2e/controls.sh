@@ -18,6 +18,8 @@ NS=db PROXY_SOCKET=$LOGS/api.sock WRITER_PID=""
 . "$HERE/releases.sh"
 # shellcheck source=recipes.sh
 . "$HERE/recipes.sh"
+# shellcheck source=journals.sh
+. "$HERE/journals.sh"
 trap '{ jobs -p | xargs -r kill -KILL || true; wait; } 2>/dev/null; rm -rf "$LOGS"' EXIT
 [[ -x $PARTS/etcdctl && -x $PARTS/gojq ]] || "$ROOT/deploy/local/parts.sh" etcd gojq >/dev/null
 
@@ -246,6 +248,21 @@ passes ectl c del clock/ --prefix
 report_loss c
 fails ticks 1000000
 ((LOST_MS > 0)) || fail "report_loss has missed the deleted writes"
+
+: >"$LOGS/old.journal"
+refuses "an empty journal" 'no write' expect_served ectl c
+"$QUORATE_BIN/quorate-checker" --endpoint "$(service_url)" --prefix journal/old-1 --journal "$LOGS/old.journal" --report "$LOGS/old.json" &
+JOURNAL_PIDS["old"]=$!
+wait_writes old
+stop_journals
+SPEEDUP=200 fails hurried wait_writes old
+passes expect_served ectl c
+fails expect_served false
+echo "journal/new-1/0/0 1 $(($(now_ms) + 1))" >"$LOGS/new.journal"
+refuses "a lost write" ' 1 acknowledged writes are lost' expect_served ectl c
+passes expect_turns old new
+echo "journal/old-2/0/0 1 $(($(now_ms) + 2))" >>"$LOGS/old.journal"
+fails expect_turns old new
 
 # With this alarm, writes fail for good while reads succeed.
 start_writer c

@@ -10,8 +10,8 @@
 #   down      deletes only the selected stage
 #   NAME      runs the test on the stage. After a failure, the logs are in ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
 #
-# Without privileges, or with QUORATE_PODS=processes, the stage runs its pods as processes. Then only the tests "mission"
-# and "processes" run, and the others exit with 77.
+# Without privileges, or with QUORATE_PODS=processes, the stage runs its pods as processes. Then only the tests "mission",
+# "processes", "planned_stop", "move" and "move_timings" run, and the others exit with 77.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -196,7 +196,7 @@ main() {
   script=$HERE/cases/$case_name.sh
   [ -e "$script" ] || fail "unknown test '$case_name'; the tests are: $(basename -s .sh "$HERE"/cases/*.sh | paste -sd' ')"
   choose_pods_for "$STAGE"
-  [[ $case_name == mission || $case_name == processes ]] || need_containers
+  [[ $case_name =~ ^(mission|processes|planned_stop|move|move_timings)$ ]] || need_containers
   export KUBECONFIG=/nowhere
   NS=${case_name//_/-}-$RANDOM
   TEST_NS=$NS
