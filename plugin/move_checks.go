@@ -169,16 +169,12 @@ func (m *move) askAboutHandover(ctx context.Context, at site) (*store, error) {
 	if err != nil {
 		return nil, err
 	}
-	var state struct{ Receipts []struct{ Folder string } }
-	answer, err := m.queryStore(ctx, at.client, found, m.timeout, "handover", m.sourcePath(), m.handover, "--write-out=json")
-	if err == nil {
-		err = answer.decode(&state)
-	}
+	receipts, err := m.findReceipts(ctx, at.client, found, m.sourcePath(), m.handover, m.timeout)
 	if err != nil {
 		return nil, fmt.Errorf("%s needs an operator of 0.6 or later that can read the store: %w", at, err)
 	}
-	if len(state.Receipts) > 0 && at == m.from {
-		return nil, fmt.Errorf("the cluster has already moved to %s; move or restore that one", state.Receipts[0].Folder)
+	if len(receipts) > 0 && at == m.from {
+		return nil, fmt.Errorf("the cluster has already moved to %s; move or restore that one", receipts[0])
 	}
 	return found, nil
 }

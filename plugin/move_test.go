@@ -239,3 +239,22 @@ func TestApproveReopensASourceWhoseOfferWasNotTaken(t *testing.T) {
 	all.a.run("approve c --yes", 0, "Reopen", "no known write", "approved")
 	all.onlyServing(all.a)
 }
+
+func TestOnlyTheTargetOfAMoveIsRestoredWithItsHandover(t *testing.T) {
+	api := newFakeAPI(t)
+	api.answer(resolveC, onePoint+"handover: x\nfolder: db/c/u0\n"+storedList)
+	takenBy := func(receipt string) { api.answer("handover db/c x --write-out=json", "receipts: ["+receipt+"]") }
+	takenBy("")
+	api.run("restore d --path db/c --dry-run", 1, "finish the move")
+	takenBy("{folder: db/d/u1}")
+	api.run("restore d --path db/c --dry-run", 0, "handover: x")
+	api.run("restore c --dry-run", 1, "--path db/d")
+	takenBy("{folder: db/c/u1}")
+	api.run("restore c --dry-run", 0, "handover: x", "both accept writes")
+	api.set("etcdclusters/c", "spec: {handover: {name: x}, bootstrap: {handover: w}}")
+	for _, line := range []string{"restore rehearsal --path db/c --dry-run", "restore c --into copy --dry-run"} {
+		if out := api.run(line, 0); strings.Contains(out, "handover") {
+			t.Error(out)
+		}
+	}
+}

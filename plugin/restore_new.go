@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,6 +62,9 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	if err := setBootstrap(plan.cluster, source); err != nil {
 		return err
 	}
+	if err := s.followMove(ctx, c, plan, source, o); err != nil {
+		return err
+	}
 	if existing == nil && source.archivedAt != "" {
 		plan.note("Warning: %s was still being archived at %s. If that cluster is running, this creates a second one; "+
 			"the manual says how to rehearse a recovery safely.", source.folder, formatStoredTime(source.archivedAt))
@@ -108,6 +112,38 @@ func (plan *rebuild) choosePath(source restoreSource, ownFolder string, isCopy b
 		plan.note("If %s was restored from %s before, its own backups in this store count too. To ignore them, use --path %s.",
 			ownFolder, source.folder, found.Folder)
 	}
+}
+
+// followMove is for a source that has handed its data over. The operator gives that data only to a cluster that names the
+// handover, and only the target of the move may do so.
+func (s *session) followMove(ctx context.Context, c *client, plan *rebuild, source restoreSource, o restoreOptions) error {
+	found, own := source.newest, c.namespace+"/"+plan.cluster.GetName()
+	if found == nil || found.Handover == "" || source.fields["path"] != source.folder {
+		return nil
+	}
+	from, err := chooseStore(ctx, c, source.storeName)
+	if err != nil {
+		return err
+	}
+	receipts, err := s.findReceipts(ctx, c, from, source.folder, found.Handover, o.timeout)
+	has := func(name string) bool {
+		return slices.ContainsFunc(receipts, func(folder string) bool { return folderAbove(folder) == name })
+	}
+	switch {
+	case err != nil:
+		return err
+	case has(own) || (len(receipts) == 0 && own == source.folder):
+		mapAt(specOf(plan.cluster), "bootstrap")["handover"] = found.Handover
+		plan.note("Warning: %s was handed over as %s, and this cluster takes the place of that move's target. "+
+			"If the target still runs, both accept writes.", source.folder, found.Handover)
+	case len(receipts) == 0:
+		return fmt.Errorf("%s has offered its data as %s, and no cluster has taken it; finish the move, or restore a copy with --path %s",
+			source.folder, found.Handover, found.Folder)
+	case !has(source.folder):
+		return fmt.Errorf("%s has moved to %s; restore that cluster with --path %[2]s, or the state before the move with --path %s",
+			source.folder, folderAbove(receipts[0]), found.Folder)
+	}
+	return nil
 }
 
 // restoresByClock is true for an image of 0.4, which takes the folder with the latest object, even that of a rehearsal.

@@ -53,11 +53,11 @@ type resolution struct {
 		Revision                       int64
 		Abandoned                      bool
 	}
-	NewestRevision                  int64
-	Folder, Original, ArchivedAt    string
-	Obstacle                        *struct{ Reason, Message string }
-	Manifests                       struct{ Items []map[string]any }
-	ManifestsProblem, ManifestsTime string
+	NewestRevision                         int64
+	Folder, Original, ArchivedAt, Handover string
+	Obstacle                               *struct{ Reason, Message string }
+	Manifests                              struct{ Items []map[string]any }
+	ManifestsProblem, ManifestsTime        string
 }
 
 func (r *resolution) hasNoBackups() bool {
@@ -186,6 +186,20 @@ func (s *session) awaitUpload(ctx context.Context, of *cluster) bool {
 	wait := min(interval, time.Minute) + 2*pollInterval
 	fmt.Fprintf(s.err, "That point is not archived yet. Waiting %s for the next upload.\n", wait)
 	return sleep(ctx, wait)
+}
+
+// findReceipts returns the folders of the clusters that have taken a handover of the source, which is NAMESPACE/NAME.
+func (s *session) findReceipts(ctx context.Context, c *client, in *store, source, handover string, timeout time.Duration) (folders []string, err error) {
+	answer, err := s.queryStore(ctx, c, in, timeout, "handover", source, handover, "--write-out=json")
+	if err != nil {
+		return nil, err
+	}
+	var state struct{ Receipts []struct{ Folder string } }
+	err = answer.decode(&state)
+	for _, receipt := range state.Receipts {
+		folders = append(folders, receipt.Folder)
+	}
+	return folders, err
 }
 
 func folderAbove(location string) string {
