@@ -190,6 +190,15 @@ class ClusterValuesTest(unittest.TestCase):
         self.assertRegex(objects["EtcdCluster"]["spec"]["image"]["repository"], "^mirror.example/.*etcd$")
         self.assertRegex(objects["Pod"]["spec"]["containers"][0]["image"], "^mirror.example/quorate:")
 
+    def test_a_move_fails_if_the_crd_would_drop_its_fields(self) -> None:
+        crd = yaml.safe_load((ROOT / "crds/etcdclusters.yaml").read_text())
+        with api_server(crd) as flags:
+            render(EVERY_KIND + "\nmove: {receive: x}", *flags)
+        del crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"]["handover"]
+        for side in "receive", "handOver":
+            with api_server(crd) as flags, self.assertRaisesRegex(HelmError, "CRDs of 0.6"):
+                render(EVERY_KIND + f"\nmove: {{{side}: x}}", *flags)
+
     def test_an_install_fails_while_an_object_is_being_deleted(self) -> None:
         objects = render(EVERY_KIND)
         for kind in KINDS:

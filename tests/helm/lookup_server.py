@@ -11,6 +11,7 @@ from typing import Any
 API = "quorate.dev/v1alpha1"
 KINDS = ("EtcdCluster", "EtcdUser", "EtcdRole", "EtcdBackupStore", "EtcdBackupSchedule")
 PVC = "PersistentVolumeClaim"
+CRD_API, CRD = "apiextensions.k8s.io/v1", "CustomResourceDefinition"
 
 
 @contextmanager
@@ -28,6 +29,8 @@ def api_server(*objects: dict[str, Any]) -> Iterator[list[str]]:
         "/api/v1/namespaces/db/persistentvolumeclaims": {"apiVersion": "v1", "kind": f"{PVC}List", "items": volumes},
     }
     replies |= {f"/apis/{API}/namespaces/db/{one['kind'].lower()}s/{one['metadata']['name']}": one for one in objects}
+    replies[f"/apis/{CRD_API}"] = {"groupVersion": CRD_API, "resources": [{"name": "crds", "kind": CRD}]}
+    replies |= {f"/apis/{CRD_API}/crds/{one['metadata']['name']}": one for one in objects if one["kind"] == CRD}
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:

@@ -43,3 +43,20 @@ and a new label can put running members under a second PodDisruptionBudget. Char
   {{- if not $inherit }}yes{{ end }}
 {{- end }}
 {{- end }}
+
+{{- /*
+A CRD of 0.5 drops the fields of a move, and its target would start as a copy of the running source. Reading the CRD needs a
+cluster-wide permission, so that is left out once the cluster has one of these fields.
+*/}}
+{{- define "quorate-cluster.failIfMoveIsUnknown" -}}
+{{- include "quorate-cluster.lookUpExisting" . }}
+{{- $live := default dict .existing.cluster }}
+{{- if and .existing.visible (not (or (dig "spec" "handover" "" $live) (dig "spec" "bootstrap" "handover" "" $live))) }}
+  {{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "etcdclusters.quorate.dev" }}
+  {{- range dig "spec" "versions" list $crd }}
+    {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "handover" "" .) }}
+      {{- fail "move.receive and move.handOver need the operator and the CRDs of 0.6 or later; upgrade them first" }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- if or (.Values.move).receive (.Values.move).handOver }}{{ include "quorate-cluster.failIfMoveIsUnknown" . }}{{ end -}}
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
