@@ -271,6 +271,7 @@ func (m *move) targetProgress(c *cluster) progress {
 
 // followHandover measures the pause from begin, which is zero if the source began to hand over before this run.
 func (m *move) followHandover(ctx context.Context, begin time.Time) error {
+	hadTakenOver := m.target != nil && m.target.hasFormed()
 	err := m.followCluster(ctx, m.from.client, m.name, m.timeout, func(c *cluster) progress {
 		if m.source = c; c.Spec.Handover.Name != m.handover {
 			return progress{err: errors.New("something has changed spec.handover of the source; if that is a GitOps tool, commit the field")}
@@ -294,7 +295,9 @@ func (m *move) followHandover(ctx context.Context, begin time.Time) error {
 		fmt.Fprintln(m.out, "It has stopped there since: "+printable(clusterProgress(m.target)))
 		return nil
 	}
-	fmt.Fprint(m.out, m.describePause(begin))
+	if !hadTakenOver {
+		m.printPause(ctx, begin)
+	}
 	fmt.Fprintln(m.out, "New address: "+printable(m.target.Status.Endpoints.Client))
 	if err := m.followCluster(ctx, m.to.client, m.name, m.timeout, m.targetProgress); err != nil {
 		return err
@@ -303,18 +306,19 @@ func (m *move) followHandover(ctx context.Context, begin time.Time) error {
 	return nil
 }
 
-func (m *move) describePause(begin time.Time) string {
-	closed, err := time.Parse(time.RFC3339, m.source.position().Closing.Time)
-	available := m.target.Status.Conditions.find("Available")
-	switch {
-	case m.source.Spec.Replicas == 0:
-	case !begin.IsZero():
-		return fmt.Sprintf("Writes paused for at most %s.\n", time.Since(begin).Truncate(time.Second)+time.Second)
-	case err == nil && available != nil:
-		return fmt.Sprintf("The source was closed at %s, and the target has been available since %s.\n",
-			closed.UTC().Format(time.RFC3339), available.LastTransitionTime.UTC().Format(time.RFC3339))
+// printPause is called when the target has just begun to serve. Writes ended soon after the final backup was created.
+func (m *move) printPause(ctx context.Context, begin time.Time) {
+	if begin.IsZero() {
+		all, _ := list[backup](ctx, m.from.client, backups, "") // the move has succeeded anyway
+		for _, one := range all {
+			if one.Status.Location == m.source.position().Closing.Backup {
+				begin = one.Metadata.CreationTimestamp.Time
+			}
+		}
 	}
-	return ""
+	if !begin.IsZero() && m.source.Spec.Replicas > 0 {
+		fmt.Fprintf(m.out, "Writes paused for about %s.\n", time.Since(begin).Round(time.Second))
+	}
 }
 
 func (m *move) printPlan(plan *movePlan) {

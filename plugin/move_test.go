@@ -18,7 +18,7 @@ func TestAMoveCopiesWhatTheClusterNeedsBeforeItEndsWrites(t *testing.T) {
 	a.run("move c --to-namespace db --yes", 1, "the cluster itself")
 	b.wrote()
 	a.reactions = []func(){func() { b.has("pods/c-1", "metadata name", "c-1") }}
-	a.run(moveThere, 0, "every write up to revision 42", "Writes paused for at most", "New address: https://c-client.db.svc:2379")
+	a.run(moveThere, 0, "every write up to revision 42", "Writes paused for about", "New address: https://c-client.db.svc:2379")
 	b.wrote("POST secrets/keys", "POST etcdbackupstores/s", "POST secrets/c-ca", "POST etcdroles/app", "POST secrets/app-connection",
 		"POST etcdusers/app", "POST etcdbackupschedules/d", "POST etcdclusters/c")
 	a.wrote("PATCH etcdclusters/c")

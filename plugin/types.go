@@ -102,9 +102,9 @@ func (c *cluster) folder() string {
 // clusterPosition is the part of status.history that records a planned stop or a move.
 type clusterPosition struct {
 	Closing struct {
-		Time, Store string
-		Handover    string // once it is set, the cluster serves again only after an approval
-		Stored      bool   // the store has the closing
+		Store, Backup string
+		Handover      string // once it is set, the cluster serves again only after an approval
+		Stored        bool   // the store has the closing
 	}
 	Received string // the handover with which the cluster got its data
 }

@@ -78,9 +78,11 @@ at old
 start_move
 wait_for "the source has spec.handover" 150 holds .spec.handover
 kill -KILL "$MOVE_PID"
+wait "$MOVE_PID" 2>/dev/null || true
 MOVE_PID=""
 page move
-expect_match "the command's output" "up to revision $(status_of orders .status.closedRevision)\." "$(cat "$LOGS/answer.txt")"
+expect_match "the command's output" "up to revision $(status_of orders .status.closedRevision)\..*paused for.*orders-client.shop" \
+  "$(paste -s "$LOGS/answer.txt")"
 serves old new
 refuses "an abort after the move" 'has taken over' "${MOVE[@]}" --abort
 
