@@ -17,6 +17,11 @@ Json FindReopenChoice(const Site& site) {
   return is_offered ? cluster["status"]["choices"][0] : Json();
 }
 
+bool NamesTwoWriters(const Json& choice) {
+  return choice.contains("risks") &&
+         choice["risks"].get<std::set<std::string>>().contains("TwoWriters");
+}
+
 }  // namespace
 
 void Drill::CreatePeer(bool has_same_namespace) {
@@ -157,7 +162,7 @@ void Drill::RevertSource(bool recreates) {
     peer_->scene.ChangeSpec([](Json& live) { live.erase("handover"); });
   }
   Await("the source to ask for an approval",
-        [&] { return kube::Find(peer_->scene.Cluster(), "/status/choices/0/risks") != nullptr; });
+        [&] { return NamesTwoWriters(peer_->scene.Cluster()["status"]["choices"][0]); });
   Work(5);
   Count("old manifest: the source stays stopped");
   is_in_planned_event_ = false;
@@ -165,7 +170,7 @@ void Drill::RevertSource(bool recreates) {
 
 void Drill::ReopenSource() {
   const Json choice = FindReopenChoice(*peer_);
-  peer_may_write_ = kube::Text(choice, "/risks/0") == "TwoWriters";
+  peer_may_write_ = NamesTwoWriters(choice);
   peer_->scene.Annotate(kApprove, kube::Text(choice, "/id"));
   Await("two writers", [&] { return peer_->AcceptsWrites() && site_->AcceptsWrites(); });
   Count("two writers, as approved");

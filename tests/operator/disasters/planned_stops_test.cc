@@ -86,6 +86,23 @@ TEST(MoveTest, OldManifestsStartOnlyTheTarget) {
                          "re-creation: resumed"});
 }
 
+TEST(MoveTest, ARecreatedSourceWarnsOfATargetWithItsName) {
+  Drill drill(1, {});
+  drill.CreatePeer(true);
+  drill.HandOver(false);
+  drill.RevertSource(true);
+  ExpectOutcomes(drill, {"old manifest: the source stays stopped"});
+}
+
+TEST(MoveTest, ATargetThatWasRestoredSinceResumesOnItsVolumes) {
+  Drill drill(1, {.archives = false});
+  drill.CreatePeer(false);
+  drill.MoveByHibernation({});
+  drill.DeleteWithFinalBackup(false, 0);
+  drill.RestoreVolumeCopies(false);
+  ExpectOutcomes(drill, {"restore of the volumes: resumed"});
+}
+
 void CauseMove(Drill& drill, sim::Prng& random, const PlannedStop& stop) {
   if (random.Chance(200)) drill.TryMove(random.Chance(500));
   if (random.Chance(300)) return drill.MoveByHibernation(stop);
