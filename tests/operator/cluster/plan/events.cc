@@ -169,14 +169,14 @@ std::vector<Event> NodeEvents() {
   return events;
 }
 
+Event ScaleTo(int replicas) {
+  return Edit("replicas " + std::to_string(replicas),
+              kReplicasEdit + static_cast<std::uint32_t>(replicas),
+              [=](api::EtcdCluster& one) { one.spec.replicas = replicas; });
+}
+
 std::vector<Event> SizeEvents() {
-  std::vector<Event> events;
-  for (const int replicas : {0, 1, 2, 3, 5}) {
-    events.push_back(Edit("replicas " + std::to_string(replicas),
-                          kReplicasEdit + static_cast<std::uint32_t>(replicas),
-                          [=](api::EtcdCluster& one) { one.spec.replicas = replicas; }));
-  }
-  return events;
+  return {ScaleTo(0), ScaleTo(1), ScaleTo(2), ScaleTo(3), ScaleTo(5)};
 }
 
 std::vector<Event> SpecEvents() {
@@ -345,6 +345,25 @@ std::vector<Event> RecreationEvents() {
 std::vector<Event> DeletionEvents() {
   return {Edit("cluster deleted", kDeleteEdit,
                [](api::EtcdCluster& one) { one.meta.deleted = Model::TimeOf(kModelNow); })};
+}
+
+std::vector<Event> ClosingEvents() {
+  return {ScaleTo(0), ScaleTo(3), Once("closed without a record", [](Model& model) {
+            return model.variant().recorded != 0 && !model.IsClosed() && model.SetClosedAlarm(true);
+          })};
+}
+
+Event DeleteAndApply(Reapplied how) {
+  return Once("cluster deleted, to be applied again",
+              [how, deletion = DeletionEvents().front()](Model& model) {
+                // In a member's first seconds, before its volume is annotated, nothing identifies
+                // its data.
+                const bool unsafe = std::ranges::any_of(model.state, [](const MemberState& member) {
+                  return member.volume.uid != 0 && member.volume.owner == 0;
+                });
+                model.state.reapply = how;
+                return !unsafe && model.state.finalizer && deletion.happen(model, 0);
+              });
 }
 
 }  // namespace quorate::op::plan

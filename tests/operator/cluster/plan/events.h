@@ -30,6 +30,11 @@ std::vector<Event> SelfHealingEvents();  // specs that fail, volumes that fill u
 // Windows and fleets close the gate, edits and their reverts, approvals, tasks, fleet defaults.
 std::vector<Event> GateEvents();
 std::vector<Event> RecreationEvents();  // objects come back with new UIDs and without status
+// Hibernation, waking, and an alarm whose closing was never recorded.
+std::vector<Event> ClosingEvents();
+// Needs SymbolTable::has_positions.
+Event DeleteAndApply(Reapplied how);
+Event ScaleTo(int replicas);
 
 std::vector<Event> operator+(std::vector<Event> some, const std::vector<Event>& others);
 

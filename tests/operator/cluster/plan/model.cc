@@ -373,7 +373,8 @@ void Model::PassTime(std::chrono::seconds time) {
         state.now - *std::ranges::find_if(kAges, [&](ModelTime one) { return old >= one; });
   };
   for (ModelTime* model_time :
-       {&state.full_since, &state.compacted, &state.disarmed, &state.plan_since}) {
+       {&state.full_since, &state.compacted, &state.disarmed, &state.plan_since,
+        &state.unavailable_since, &state.quorum_lost_since}) {
     age(*model_time);
   }
   for (NodeState& node : state.nodes) age(node.silent_since);
@@ -419,6 +420,7 @@ std::string Model::Describe() const {
     if (member.pod.exit != 0) text += " exit " + std::to_string(member.pod.exit);
     if (member.volume.uid != 0) text += " volume";
     if (member.volume.data != 0) text += " of cluster " + std::to_string(member.volume.data);
+    if (member.volume.closed) text += " closed";
     if (member.volume.retained) text += " kept";
     if (member.volume.era != kPresent) text += " left behind";
     if (member.volume.away) text += " on a machine that is gone";

@@ -97,6 +97,18 @@ class Model {
   };
   bool Recreate(const Recreation& what);
 
+  // ---- a new EtcdCluster over earlier PVCs (model_recreation.cc)
+  bool Reapply();
+  bool Choose(const std::vector<api::Choice>& choices, std::size_t index);
+  bool HasChosen(api::ChoiceAction action) const {
+    return state.chosen == static_cast<int>(action) + 1;
+  }
+
+  // ---- closed timelines (model_closing.cc)
+  bool IsClosed() const;
+  bool SetClosedAlarm(bool closed);
+  void CheckClosing();
+
   // ---- the disruption gate (model_gate.cc)
   // The user runs the command that the status names; false: it names none.
   bool Approve();
@@ -145,6 +157,7 @@ class Model {
   void FillServer(const MemberState& member, ServerFacts& facts) const;
   void FillMembers(bool list_known);
   void FillRest();
+  void FillReapplied();
   Name FreshName() const;
   Formation Recorded() const;  // as model::RecordedClusterId
 
@@ -154,6 +167,21 @@ class Model {
   std::uint16_t FreshUid(const MemberState& member, std::uint16_t taken);
   void Violate(const char* what, Name who);
   void Unlist(MemberState& member);  // removes it from the member list
+
+  // records on the EtcdCluster and the PVCs
+  bool MayRecover() const {
+    return variant().may_recover || HasChosen(api::ChoiceAction::kRecover);
+  }
+  bool IsOwn(const VolumeState& volume) const;
+  bool FollowsCluster(const MemberState& member) const;
+  bool TakeIdentity(const std::string& identity);
+  void SetHistory(const model::History& history);
+  bool SetClosing(const std::optional<model::Closing>& closing);
+  void WritePositions();
+  void MarkRetained(MemberState& member);
+  void MarkAdopted(VolumeState& volume);
+  void RecordOrigin(const LatchClusterId& step);
+  void RecordPositionsAfter(const Step& step);
 
   // the environment
   bool IsSilent(const PodState& pod) const;

@@ -103,6 +103,8 @@ void Model::WipeStatus() {
   state.plan_member = 0;
   state.plan_since = state.full_since = state.compacted = state.disarmed = 0;
   state.full_revision = 0;
+  state.plan_step = state.voters = 0;
+  state.unavailable_since = state.quorum_lost_since = 0;
   state.status_id = 0;
   for (MemberState& member : state) {
     member.record.unhealthy_since = 0;
@@ -120,6 +122,8 @@ bool Model::Recreate(const Recreation& what) {
   if (what.cluster) {
     state.operation = state.plan_member = state.status_id = 0;
     state.plan_since = 0;
+    state.plan_step = state.voters = 0;
+    state.unavailable_since = state.quorum_lost_since = 0;
     state.recreated = true;
     Edit(kRecreateEdit, [](api::EtcdCluster& cluster) { cluster.status = {}; });
   }

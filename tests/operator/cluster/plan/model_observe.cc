@@ -85,10 +85,17 @@ void Model::FillVolume(const MemberState& member, VolumeFacts& facts) const {
   facts.cluster_id = HexOf(volume.owner);
   facts.member_id = HexOf(volume.owner, member.name);
   facts.retained = volume.retained;
+  facts.identity = symbols_.Text(volume.identity);
+  facts.position = symbols_.PositionAt(volume.position);
+  facts.kept_since = TimeIf(volume.mark == Mark::kNone ? 0 : state.now);
+  facts.last_member = volume.mark == Mark::kLastMember;
+  facts.removed = volume.mark == Mark::kRemoved;
+  facts.superseded = volume.mark == Mark::kSuperseded;
   facts.kept_for = UidOfRestore(volume.kept_for);
   facts.terminating = volume.terminating;
   facts.node_gone = volume.away;
   facts.encrypted = volume.era == kPresent ? member.encrypted : (member.then & kWasEncrypted) != 0;
+  if (symbols_.has_positions) facts.encrypted = variant().speaks_tls;  // also of removed members
   facts.storage_class = symbols_.Text(volume.storage_class);
   facts.asked.text = symbols_.Text(volume.asked);
   facts.present.text = symbols_.Text(volume.present);
@@ -117,6 +124,7 @@ void Model::FillServer(const MemberState& member, ServerFacts& facts) const {
     facts.disk_total_bytes = size.Units().value_or(0);
     facts.disk_free_bytes = *facts.disk_total_bytes - (std::int64_t{state.disk_use} << 20);
   }
+  facts.closed = volume.closed;
   facts.serves_both = true;
   facts.alarms.clear();
   if (state.space_alarm) facts.alarms.emplace_back("NOSPACE");
@@ -154,7 +162,7 @@ void Model::FillSlot(const MemberState& member, Slot& slot) const {
   object.status.server_report.reset();
   if (member.volume.corrupt) object.status.server_report = api::ServerReport{11, ""};
   const bool has_pod = member.pod.created != 0;
-  const bool has_volume = member.volume.uid != 0;
+  const bool has_volume = IsOwn(member.volume);
   if (!has_pod) slot.pod.reset();
   if (has_pod) FillPod(member, slot.pod ? *slot.pod : slot.pod.emplace());
   if (!has_volume) slot.volume.reset();
@@ -201,6 +209,7 @@ void Model::FillRest() {
   seen_.window.closed = state.gate.window_closed;
   seen_.fleet.budget_exhausted = state.gate.fleet_holds;
   seen_.disruptive_tasks.assign(HasTask() ? 1 : 0, "task");
+  seen_.identity = {};
   seen_.identity.state =
       state.recreated ? api::IdentityState::kRecreated : api::IdentityState::kCurrent;
   seen_.has_finalizer = state.finalizer;
@@ -239,24 +248,29 @@ Name Model::FreshName() const {
 }
 
 Observed& Model::Observe() {
+  if (state.voters != 0) WritePositions();
   const bool list_known = IsListKnown();
   for (MemberState& member : state) KeepStatus(member, list_known);
   seen_.slots.resize(static_cast<std::size_t>(std::ranges::count_if(
       state, [](const MemberState& member) { return member.record.created != 0; })));
   seen_.stray_pods.clear();
   seen_.stray_volumes.clear();
+  seen_.kept_volumes.clear();
   seen_.refusals.clear();
   auto slot = seen_.slots.begin();
   for (const MemberState& member : state) {
+    if (member.volume.owner != 0 && !IsOwn(member.volume))
+      FillVolume(member, seen_.kept_volumes.emplace_back());
     if (member.record.created != 0) {
       FillSlot(member, *slot++);
       continue;
     }
     if (member.pod.created != 0) FillPod(member, seen_.stray_pods.emplace_back());
-    if (member.volume.uid != 0) FillVolume(member, seen_.stray_volumes.emplace_back());
+    if (IsOwn(member.volume)) FillVolume(member, seen_.stray_volumes.emplace_back());
   }
   FillMembers(list_known);
   FillRest();
+  if (state.reapplied) FillReapplied();
   return seen_;
 }
 

@@ -75,9 +75,11 @@ void Model::Form(MemberState& member) {
     Violate("a cluster was formed although its id was on record", member.name);
   }
   const bool has_data = std::ranges::any_of(state, [&](const MemberState& other) {
-    return other.volume.owner != 0 && other.volume.data == state.formed;
+    return other.volume.owner != 0 && (state.reapplied || other.volume.data == state.formed);
   });
-  if (has_data && !IsPast(state.formed)) {
+  const bool is_declined = HasChosen(api::ChoiceAction::kRestore) ||
+                           (spec().bootstrap && spec().bootstrap->adopt == false);
+  if (has_data && !IsPast(state.formed) && !is_declined) {
     Violate("a cluster was formed beside newer data, and nobody had asked for that", member.name);
   }
   if (NumberOfRestore(last_restore.restore) > state.restores) {
@@ -136,7 +138,7 @@ void Model::StartAlone(MemberState& alone) {
   if (voters > 1 && whole >= View::Quorum(voters)) {
     Violate("a member started alone, although the quorum could have come back", alone.name);
   }
-  if (voters > 1 && !variant().may_recover) {
+  if (voters > 1 && !MayRecover()) {
     Violate("a member started alone without approval", alone.name);
   }
   LeaveBehind(alone);
@@ -218,6 +220,7 @@ bool Model::Replicate() {
   }
   bool changed = state.leader != led_by;
   bool all_up = true;
+  const bool closed = IsClosed();
   for (MemberState& member : state) {
     if (!IsMember(member)) continue;
     all_up = all_up && IsUp(member);
@@ -226,6 +229,7 @@ bool Model::Replicate() {
         static_cast<std::uint8_t>(std::popcount(ranks & ((1U << member.volume.lag) - 1U)) + 1);
     std::uint8_t lag = member.volume.lag == kEmptyLog ? kEmptyLog : fewer;
     if (IsUp(member)) lag = 0;
+    if (IsUp(member)) member.volume.closed = closed;
     changed = changed || lag != member.volume.lag;
     member.volume.lag = lag;
   }
@@ -233,7 +237,7 @@ bool Model::Replicate() {
     state.lost = 0;
     changed = true;
   }
-  const bool is_written = !canonical && !state.space_alarm;
+  const bool is_written = !canonical && !state.space_alarm && !closed;
   if (is_written) state.newest_revision = std::max(state.newest_revision, ++state.revision);
   return changed;
 }

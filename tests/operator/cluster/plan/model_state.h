@@ -73,12 +73,28 @@ inline constexpr std::uint8_t kAsLearner = 2;
 inline constexpr std::uint8_t kHadStarted = 4;
 inline constexpr std::uint8_t kWasEncrypted = 8;
 
+// The annotation quorate.dev/last-member.
+enum class Mark : std::uint8_t { kNone, kLastMember, kRemoved, kSuperseded };
+
+// How many of its members' PVCs are left when a deleted cluster is applied again. Older PVCs stay.
+enum class Reapplied : std::uint8_t {
+  kNever,
+  kOverAll,
+  kOverTwo,
+  kOverOne,
+  kOverOutdated,
+  kEmpty,  // all, but with adopt: false
+};
+
 struct VolumeState {
   ModelTime resize_pending_since = 0;
   std::uint16_t uid = 0;  // 0: there is no PVC
   Word storage_class = 0;
   Word asked = 0;
   Word present = 0;
+  Word identity = 0;  // its label; only with SymbolTable::has_positions, as the next two
+  Word position = 0;
+  Mark mark = Mark::kNone;
   Formation data = 0;    // whose member's data it holds; 0: none
   std::uint8_t lag = 0;  // 0: it has all committed entries; a higher one has fewer; kEmptyLog: none
   bool corrupt = false;
@@ -90,7 +106,8 @@ struct VolumeState {
   std::uint8_t era = kPresent;  // whose members' data it holds, of one cluster
   bool away = false;            // the machine that has it is gone, or off
   bool given_up = false;        // a recovery was decided meanwhile
-  std::uint8_t unused = 0;
+  bool closed = false;          // its data has the alarm of a closed timeline
+  std::array<std::uint8_t, 3> unused{};
 };
 
 // All objects with one name. A member without an EtcdMember was added manually, or its EtcdMember
@@ -145,13 +162,16 @@ struct ModelState {
   ModelTime disarmed = 0;
   ModelTime now = 0;
   std::array<NodeState, kNodes> nodes;
-  ModelTime plan_since = 0;    // status.plan, with the next three; only while the operator waits
+  ModelTime unavailable_since = 0;  // status.conditions, with the next one
+  ModelTime quorum_lost_since = 0;
+  ModelTime plan_since = 0;    // status.plan, with plan_step, operation and plan_member
   std::uint32_t disk_use = 0;  // MiB on each volume; 0: the members do not report it
   Word variant = 0;            // the EtcdCluster's spec and annotations
   Word broken = 0;             // revision of the spec with which no server starts; 0: none
   Word late = 0;               // a step that another operator planned and may still take
   // Seconds since a client used the old protocol (TLS or plaintext), plus one; 0: none.
   std::uint16_t old_protocol_client = 0;
+  Word plan_step = 0;
   std::uint8_t operation = 0;  // api::Operation
   Name plan_member = 0;
   Formation status_id = 0;  // status.clusterID
@@ -176,8 +196,12 @@ struct ModelState {
   bool space_alarm = false;
   bool came_back = false;  // after a total loss
   GateState gate;
-  bool recreated = false;  // the EtcdCluster has a new UID, which is not on record yet
-  std::array<std::uint8_t, 3> unused{};
+  bool recreated = false;   // the EtcdCluster has a new UID, which is not on record yet
+  std::uint8_t voters = 0;  // status.voters
+  Reapplied reapply = Reapplied::kNever;  // once the deletion is complete
+  bool reapplied = false;
+  std::uint8_t chosen = 0;  // the api::ChoiceAction that was approved last since then, plus one
+  std::array<std::uint8_t, 5> unused{};
   std::uint8_t member_count = 0;
   std::array<MemberState, kMaxMembers> members;
 

@@ -139,9 +139,14 @@ bool Model::Act(const AdoptVolume& step, bool fresh) {
   const auto& returning = variant().desired.history.old_members.returning;
   const bool returns =
       std::ranges::find(returning, step.uid, &model::FormerVolume::uid) != returning.end();
-  if (fresh && member->volume.kept_for == 0 && !returns) {
+  if (fresh && state.reapplied && member->volume.mark != Mark::kLastMember &&
+      !HasChosen(api::ChoiceAction::kAdopt)) {
+    Violate("an outdated volume was adopted without approval", member->name);
+  }
+  if (fresh && member->volume.kept_for == 0 && !returns && !state.reapplied) {
     Violate("a volume was adopted that had not been retained", member->name);
   }
+  MarkAdopted(member->volume);
   member->volume.retained = false;
   member->volume.kept_for = 0;
   return true;
@@ -156,10 +161,11 @@ bool Model::Act(const RetainVolume& step, bool fresh) {
   if (!step.kept_for.empty() && present != 0 && member->volume.owner == present) return false;
   const Variant& asked = variant();
   const bool is_asked_for = !step.kept_for.empty() || asked.cluster.meta.deleted ||
-                            IsBeingReplaced() || asked.may_recover || asked.swaps_member_sets;
+                            IsBeingReplaced() || MayRecover() || asked.swaps_member_sets;
   if (fresh && !is_asked_for && IsMember(*member) && member->volume.data == state.formed) {
     Violate("the data of a member was set aside, and nobody had asked for that", member->name);
   }
+  MarkRetained(*member);
   member->volume.retained = true;
   member->volume.kept_for = NumberOfRestore(step.kept_for);
   return true;
@@ -244,7 +250,7 @@ void Model::CheckStop(const MemberState& member) {
   const int replicas = spec().replicas;
   if (!IsUp(member) || replicas == 0) return;
   const bool stops_all = IsBeingReplaced() || variant().swaps_member_sets;
-  if (!HasQuorum() && (variant().may_recover || stops_all)) return;  // it served no client
+  if (!HasQuorum() && (MayRecover() || stops_all)) return;  // it served no client
   if (state.refuses) {
     Violate("a member was stopped although its next pod is refused", member.name);
   }
@@ -448,7 +454,7 @@ bool Model::Act(const BeginAnew& step, bool) {
   });
   api::EtcdCluster before = variant().cluster;
   before.status.cluster_id = state.status_id == 0 ? "" : ToHex(IdOf(state.status_id).value);
-  // The model has no count of voters in its status, and tries an undo with any number of volumes.
+  // The model tries an undo with any number of volumes.
   before.status.voters = 1;
   const auto changes = model::BeginRestore(before, step.restore, {});
   if (left || !changes.ok()) return false;
@@ -508,8 +514,28 @@ bool Model::Act(const AbortRestore& step, bool fresh) {
 }
 
 template <>
-bool Model::Act(const RecordIdentity&, bool) {
-  return std::exchange(state.recreated, false);
+bool Model::Act(const RecordIdentity& step, bool) {
+  return state.reapplied ? TakeIdentity(step.identity) : std::exchange(state.recreated, false);
+}
+
+// act/ takes these two only if the EtcdCluster has not changed.
+template <>
+bool Model::Act(const CloseTimeline& step, bool fresh) {
+  model::Closing closing = step.closing;
+  closing.revision = static_cast<std::int64_t>(state.revision);
+  return fresh && SetClosedAlarm(true) && SetClosing(closing);
+}
+
+template <>
+bool Model::Act(const RecordClosing& step, bool fresh) {
+  return fresh && SetClosing(step.closing);
+}
+
+template <>
+bool Model::Act(const AllowWrites&, bool) {
+  if (variant().desired.history.position.closing) return false;
+  WritePositions();
+  return SetClosedAlarm(false);
 }
 
 template <>
@@ -550,7 +576,9 @@ bool Model::Act(const SetDisruptionBudget& step, bool) {
 }
 
 bool Model::Do(const Step& step, bool fresh) {
-  return std::visit([&](const auto& one) { return Act(one, fresh); }, step);
+  const bool done = std::visit([&](const auto& one) { return Act(one, fresh); }, step);
+  if (done && symbols_.has_positions) RecordPositionsAfter(step);
+  return done;
 }
 
 bool Model::Refuses(const Step& step) const {

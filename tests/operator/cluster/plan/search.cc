@@ -4,12 +4,9 @@
 #include <cstring>
 #include <utility>
 
-#include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
 #include "operator/api/names.h"
-#include "operator/cluster/plan/auto_grow.h"
-#include "operator/cluster/plan/full_store.h"
-#include "operator/cluster/plan/rollback.h"
+#include "operator/cluster/plan/choices.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::plan {
@@ -23,6 +20,8 @@ constexpr std::uint16_t kFaultsHeal = 3;
 constexpr std::uint16_t kTakeLateStep = 4;  // the late step is taken
 constexpr std::uint16_t kDropLateStep = 5;  // the late step is dropped
 constexpr std::uint16_t kPlanLateStep = 6;  // an event: another operator has planned this step
+constexpr std::uint16_t kReapply = 7;
+constexpr std::uint16_t kFirstChoice = 8;
 constexpr std::uint16_t kFirstMove = 16;
 constexpr std::uint16_t kFirstEvent = 64;
 constexpr std::uint16_t kNamesEach = 16;
@@ -62,6 +61,13 @@ std::uint64_t HashOf(const ModelState& state) {
   std::uint64_t hash = (a ^ (b + size)) * kPrime;
   hash ^= hash >> 31U;
   return hash == 0 ? 1 : hash;
+}
+
+void ForgetFailedJoins(Model& model) {
+  for (MemberState& member : model.state) {
+    if (member.pod.exit == 1 && model.IsUp(member) && !member.learner)
+      member.pod.exit = member.pod.restarts = 0;
+  }
 }
 
 }  // namespace
@@ -145,6 +151,26 @@ SearchResult Search::Run(const ModelState& start) {
   return result_;
 }
 
+ModelState Search::Play(const ModelState& start, const std::vector<Event>& events) {
+  const auto converge = [&] {
+    MakePass();
+    for (int round = 0; !IsConverged(); ++round) {
+      CHECK(round < 1000);
+      if (!Take(kOperatorStep) && !Take(kReapply)) Take(kMinutesPass);
+      model_.Settle();
+      MakePass();
+    }
+    Take(kHoursPass);
+  };
+  model_.state = start;
+  for (const Event& event : events) {
+    converge();
+    CHECK(event.happen(model_, 0));
+  }
+  CHECK(model_.violations.empty());
+  return model_.state;
+}
+
 void Search::VisitAll() {
   while (!waiting_.empty() && result_.counterexample.empty()) {
     const StateId id = waiting_.Pop(model_.state);
@@ -157,26 +183,9 @@ void Search::VisitAll() {
 
 void Search::MakePass() {
   ModelState& state = model_.state;
+  SupplyMemory();
   Observed& seen = model_.Observe();
-  Desired& desired = symbols_.VariantOf(state.variant).desired;
-  api::ClusterStatus& status = desired.cluster.status;
-  const auto time = [](ModelTime model_time) {
-    return model_time == 0 ? std::nullopt : std::optional(Model::TimeOf(model_time));
-  };
-  status.cluster_id = state.status_id == 0 ? "" : ToHex(IdOf(state.status_id).value);
-  status.plan.operation = static_cast<api::Operation>(state.operation);
-  status.plan.member = symbols_.TextOf(state.plan_member);
-  status.plan.since = time(state.plan_since);
-  status.full_store.since = time(state.full_since);
-  status.full_store.compacted = time(state.compacted);
-  status.full_store.disarmed = time(state.disarmed);
-  status.full_store.revision = static_cast<std::int64_t>(state.full_revision);
-  status.encryption.reset();
-  if (state.old_protocol_client != 0) {
-    status.encryption = {
-        .phase = model_.variant().phase,
-        .last_client = Model::TimeOf(state.now - (state.old_protocol_client - 1U))};
-  }
+  const Desired& desired = model_.variant().desired;
   plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
   while (plan_.step() && model_.Refuses(*plan_.step())) {
     const std::string refused = plan::Describe(*plan_.step());
@@ -184,6 +193,10 @@ void Search::MakePass() {
     plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
     if (plan_.step() && plan::Describe(*plan_.step()) == refused) break;
   }
+  choices_.clear();
+  if (state.reapplied && plan_.NeedsUser())
+    choices_ = ListChoices(View(desired, seen, Model::TimeOf(state.now)), plan_);
+  CHECK(choices_.size() <= std::size_t{kFirstMove - kFirstChoice});
   RememberPass();
   if (model_.variant().has_endpoint) return;
   model_.Edit(kEndpointEdit, [](api::EtcdCluster& cluster) {
@@ -191,45 +204,15 @@ void Search::MakePass() {
   });
 }
 
-// What the next pass finds in the status.
-void Search::RememberPass() {
-  ModelState& state = model_.state;
-  state.operation = static_cast<std::uint8_t>(plan_.operation);
-  state.plan_member = plan_.step() ? Name{0} : symbols_.FindName(plan_.member);
-  state.plan_since = plan_.step() ? 0 : Model::ModelTimeOf(plan_.since);
-  const Variant& variant = model_.variant();
-  const View view(variant.desired, model_.seen(), Model::TimeOf(state.now));
-  const api::UpdateStatus update = NextUpdate(view);
-  const api::GrowthStatus growth = NextGrowth(view);
-  if (state.space_alarm || state.full_since != 0) RememberFullStore(view);
-  if (update == variant.cluster.status.update && growth == variant.cluster.status.growth) return;
-  api::EtcdCluster cluster = variant.cluster;
-  cluster.status.update = update;
-  cluster.status.growth = growth;
-  state.variant = symbols_.Put(cluster);
-}
-
-void Search::RememberFullStore(const View& view) {
-  ModelState& state = model_.state;
-  const api::FullStoreStatus record = NextFullStore(view, plan_, /*done=*/false);
-  const auto model_time = [](const std::optional<Time>& time) {
-    return time ? Model::ModelTimeOf(*time) : 0;
-  };
-  state.full_since = model_time(record.since);
-  state.compacted = model_time(record.compacted);
-  state.disarmed = model_time(record.disarmed);
-  state.full_revision = static_cast<std::uint64_t>(record.revision);
-}
-
 bool Search::IsConverged() const {
-  if (plan_.step()) return false;
   const ModelState& state = model_.state;
+  if (plan_.step() || state.reapply != Reapplied::kNever) return false;
   const bool runs =
       std::ranges::any_of(state, [](const MemberState& member) { return member.pod.created; });
   if (model_.variant().cluster.meta.deleted) return !state.finalizer && !runs;
   if (model_.spec().replicas == 0) return plan_.operation == api::Operation::kHibernate && !runs;
   return plan_.waiting_for.empty() && model_.HasDesiredSize() && model_.IsSwitched() &&
-         !model_.HasTask();
+         !model_.HasTask() && !model_.IsClosed();
 }
 
 // ---- transitions
@@ -281,7 +264,9 @@ bool Search::Take(Transition transition) {
   ModelState& state = model_.state;
   switch (transition) {
     case kOperatorStep:
-      return plan_.step() && model_.Do(*plan_.step(), /*fresh=*/true);
+      if (!plan_.step() || !model_.Do(*plan_.step(), /*fresh=*/true)) return false;
+      if (!options_.keeps_failed_joins) ForgetFailedJoins(model_);
+      return true;
     case kMinutesPass:
       model_.PassTime(std::chrono::minutes(7));
       return true;
@@ -303,9 +288,13 @@ bool Search::Take(Transition transition) {
       if (!plan_.step() || state.late != 0) return false;
       state.late = symbols_.Put(*plan_.step(), state.variant);
       return true;
+    case kReapply:
+      return model_.Reapply();
     default:
       break;
   }
+  if (transition < kFirstMove)
+    return model_.Choose(choices_, std::size_t{transition} - kFirstChoice);
   if (transition < kFirstEvent)
     return model_.Move(static_cast<std::size_t>(transition - kFirstMove));
   const Event& event = events_[EventOf(transition)];
@@ -329,9 +318,13 @@ std::string Search::DescribeTransition(Transition transition) const {
       return "the late operator gives up";
     case kPlanLateStep:
       return "EVENT: another operator plans the same step";
+    case kReapply:
+      return "a new EtcdCluster is applied";
     default:
       break;
   }
+  if (transition < kFirstMove)
+    return "approved: " + choices_[std::size_t{transition} - kFirstChoice].description;
   if (transition < kFirstEvent) {
     return model_.DescribeMove(static_cast<std::size_t>(transition - kFirstMove));
   }
@@ -345,6 +338,7 @@ std::string Search::DescribeTransition(Transition transition) const {
 
 void Search::Visit(StateId id) {
   model_.CheckEncryption();
+  model_.CheckClosing();
   if (!model_.violations.empty() && known_[id].from != kNoState) {
     result_.counterexample =
         DescribePath(known_[id].from, known_[id].by, model_.violations.front());
@@ -360,10 +354,15 @@ void Search::Visit(StateId id) {
   for (std::size_t i = 0; i < moves; ++i) {
     Follow(id, static_cast<Transition>(kFirstMove + i), false);
   }
+  if (base_.reapply != Reapplied::kNever) Follow(id, kReapply, false);
   // Time passes while nothing else can happen; as an event, also sooner.
   if (edges_.size() == before && !known_[id].converges) {
     Follow(id, kMinutesPass, false);
     Follow(id, kHoursPass, false);
+  }
+  for (std::size_t i = 0; i < choices_.size(); ++i) {
+    result_.offered.insert(choices_[i].action);
+    Follow(id, static_cast<Transition>(kFirstChoice + i), false);
   }
   Follow(id, kFaultsHeal, false);
   if (base_.late != 0) {
@@ -464,6 +463,7 @@ std::string Search::DescribePath(StateId id, Transition last, const std::string&
   }
   std::ranges::reverse(transitions);
   const Plan plan = plan_;
+  const std::string last_line = end + "\n";  // `end` may be among the violations
   std::string text;
   Assign(model_.state, start_);
   model_.violations.clear();
@@ -473,7 +473,7 @@ std::string Search::DescribePath(StateId id, Transition last, const std::string&
     if (i + 1 == transitions.size()) text += plan::Describe(plan_);
     Take(transitions[i]);
   }
-  text += model_.Describe() + end + "\n";
+  text += model_.Describe() + last_line;
   model_.violations.clear();
   plan_ = plan;
   return text;

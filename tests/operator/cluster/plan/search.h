@@ -22,6 +22,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ struct SearchOptions {
   std::size_t states_max = 200'000;  // then no more events happen
   int events_max = 2;                // on one path
   bool late_steps = true;            // a second operator may take any step later
+  // Whether a promoted member still shows its failed joins, which triples the states per member.
+  bool keeps_failed_joins = false;
 };
 
 struct SearchResult {
@@ -49,6 +52,7 @@ struct SearchResult {
   std::size_t converged = 0;
   bool complete = false;       // all events were followed from all states
   std::string counterexample;  // the path to a violation, or to a state that does not converge
+  std::set<api::ChoiceAction> offered;  // to the user of a new EtcdCluster over earlier PVCs
 };
 
 class Search {
@@ -56,6 +60,8 @@ class Search {
   Search(SymbolTable& symbols, std::vector<Event> events, SearchOptions options);
 
   SearchResult Run(const ModelState& start);
+  // Follows one path, on which the cluster converges before each event. Returns its last state.
+  ModelState Play(const ModelState& start, const std::vector<Event>& events);
 
  private:
   using Transition = std::uint16_t;  // a transition
@@ -101,7 +107,9 @@ class Search {
 
   // One operator pass over the current state: the plan, and the status that it writes.
   void MakePass();
+  void SupplyMemory();
   void RememberPass();
+  void RememberQuorum(const View& view);
   void RememberFullStore(const View& view);
   bool IsConverged() const;
   // Takes a transition from the current state, after MakePass(); false if it is not enabled.
@@ -124,6 +132,7 @@ class Search {
   const SearchOptions options_;
   Model model_;
   Plan plan_;
+  std::vector<api::Choice> choices_;
   ModelState base_;  // the visited state, after the pass
   std::vector<std::uint64_t> hashes_;
   std::vector<StateId> ids_;

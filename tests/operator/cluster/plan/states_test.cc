@@ -1,14 +1,16 @@
 // Model-checks the production planner in every state that clusters reach while pods, PVCs, nodes
 // and specs change at any time (search.h).
 //
-// The default run visits two million states, and QUORATE_STATES=20000000 ten times as many.
+// QUORATE_STATES, by default 600000, scales the number of states after which no event is added.
 // QUORATE_EVENTS=N allows N events on one path. A failure prints the whole path from a new cluster.
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <iostream>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "tests/operator/cluster/plan/events.h"
@@ -26,6 +28,9 @@ struct Task {
   api::TlsMode tls = api::TlsMode::kSelfSigned;  // at first
   std::optional<api::UpdateSpec> update{};       // set: the invariants of the gate are checked
 };
+
+// The first tasks are about failing members, whose restarts count as evidence.
+constexpr std::size_t kRepairTasks = 4;
 
 const std::vector<Task>& Tasks() {
   static const std::vector<Task> tasks = {
@@ -59,7 +64,7 @@ ModelState NewCluster(SymbolTable& symbols, std::int32_t replicas,
   cluster.meta.name = "a";
   cluster.meta.namespace_name = "db";
   cluster.meta.uid = "uid-of-a";
-  cluster.spec.version = "0.1.0";
+  cluster.spec.version = "0.6.0";
   cluster.spec.replicas = replicas;
   cluster.spec.repair.max_replacements_per_hour = 20;
   cluster.spec.tls.mode = tls;
@@ -78,6 +83,7 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
   const Task& task = Tasks()[GetParam()];
   SymbolTable symbols;
   SearchOptions options;
+  options.keeps_failed_joins = GetParam() < kRepairTasks;
   options.states_max = test::EnvNumber("QUORATE_STATES", 600'000) / Tasks().size();
   options.events_max = static_cast<int>(
       test::EnvNumber("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
@@ -92,6 +98,92 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
             << " states/s\n";
   EXPECT_EQ(result.counterexample, "") << task.name;
 }
+
+// Searches from the last event of `past`, which happens to a converged cluster of three.
+SearchResult SearchAfter(const std::vector<Event>& past, std::vector<Event> events, int events_max,
+                         std::size_t share) {
+  SymbolTable symbols;
+  symbols.has_positions = true;
+  ModelState start = NewCluster(symbols, 3);
+  api::EtcdCluster cluster = symbols.VariantOf(start.variant).cluster;
+  cluster.spec.storage.reclaim.on_scale_down = api::Reclaim::kRetain;
+  start.variant = symbols.Put(cluster);
+  Search search(
+      symbols, std::move(events),
+      {.states_max = test::EnvNumber("QUORATE_STATES", 600'000) / share, .events_max = events_max});
+  SearchResult result = search.Run(search.Play(start, past));
+  std::cout << "states: " << result.states << "\n";
+  return result;
+}
+
+TEST(ClosingStatesTest, AClosingIsTrueAndAClusterThatWakesEndsOpen) {
+  const auto events = ClosingEvents() + PodEvents() + DeletionEvents();
+  EXPECT_EQ(SearchAfter({ScaleTo(0)}, events, 3, 20).counterexample, "");
+}
+
+TEST(SearchTest, FindsAClosingOfAClusterThatAcceptsWrites) {
+  const Event disarm{"alarm disarmed",
+                     [](Model& model, Name) { return model.SetClosedAlarm(false); }};
+  const std::string path = SearchAfter({ScaleTo(0)}, {disarm}, 1, 1).counterexample;
+  EXPECT_NE(path.find("records a closing"), std::string::npos) << path;
+}
+
+// What has happened to a cluster before it is deleted.
+struct Past {
+  std::string name;
+  std::vector<Event> events;
+  std::set<api::ChoiceAction> offered{};  // if only outdated PVCs are left
+};
+
+const std::vector<Past>& Pasts() {
+  using enum api::ChoiceAction;
+  const Event back{"machines back", [](Model& model, Name) { return model.BringMachinesBack(); }};
+  static const std::vector<Past> pasts = {
+      {"nothing", {}},
+      {"hibernation", {ScaleTo(0)}},
+      {"scale-down", {ScaleTo(1)}, {kRestore}},
+      {"restore", {RestoreEvents().front()}, {kRestore, kAdopt}},
+      {"recovery", {UndoEvents().front(), back}, {kRestore, kAdopt}},
+      {"an earlier cluster", {DeleteAndApply(Reapplied::kEmpty)}, {kRestore, kAdopt}},
+  };
+  return pasts;
+}
+
+class RecreationStatesTest : public testing::TestWithParam<std::tuple<std::size_t, Reapplied>> {};
+
+TEST_P(RecreationStatesTest, EveryOfferedChoiceFinishes) {
+  const Past& past = Pasts()[std::get<0>(GetParam())];
+  const Reapplied how = std::get<1>(GetParam());
+  const SearchResult result =
+      SearchAfter(past.events + std::vector{DeleteAndApply(how)},
+                  PodEvents() + std::vector{DeleteAndApply(Reapplied::kOverAll)}, 1, 100);
+  ASSERT_EQ(result.counterexample, "") << past.name;
+  std::set<api::ChoiceAction> expected;
+  if (how == Reapplied::kOverOutdated) expected = past.offered;
+  if (how == Reapplied::kOverOne && past.name != "scale-down")
+    expected = {api::ChoiceAction::kRecover, api::ChoiceAction::kRestore};
+  EXPECT_EQ(result.offered, expected) << past.name;
+}
+
+auto RemainingVolumes() {
+  return testing::Values(Reapplied::kOverAll, Reapplied::kOverTwo, Reapplied::kOverOne,
+                         Reapplied::kOverOutdated);
+}
+
+INSTANTIATE_TEST_SUITE_P(Search, RecreationStatesTest,
+                         testing::Combine(testing::Range<std::size_t>(0, Pasts().size()),
+                                          RemainingVolumes()));
+
+class MidwayStatesTest : public testing::TestWithParam<Reapplied> {};
+
+TEST_P(MidwayStatesTest, AClusterThatIsDeletedDuringAnOperationComesBack) {
+  for (const Event& operation : {ScaleTo(0), ScaleTo(1), RestoreEvents().front()}) {
+    EXPECT_EQ(SearchAfter({operation}, {DeleteAndApply(GetParam())}, 1, 100).counterexample, "")
+        << operation.name;
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Search, MidwayStatesTest, RemainingVolumes());
 
 SearchResult SearchWith(Event event) {
   SymbolTable symbols;

@@ -11,6 +11,7 @@
 #include "operator/model/encryption.h"
 #include "operator/model/served_spec.h"
 #include "operator/model/urls.h"
+#include "tests/operator/api/history_edits.h"
 #include "tests/operator/cluster/plan/model.h"
 
 namespace quorate::op::plan {
@@ -149,12 +150,12 @@ void SymbolTable::NoteAccepted(Word revision, api::Encryption phase) {
 Word SymbolTable::Put(api::EtcdCluster cluster) {
   // They would tell apart states that only differ in how they were reached.
   cluster.meta.annotations.erase("quorate.dev/history");
-  cluster.meta.annotations.erase("quorate.dev/timelines");
+  if (!has_positions) cluster.meta.annotations.erase("quorate.dev/timelines");
   for (std::size_t i = variants_.size() - 1; i > 0; --i) {
     const api::EtcdCluster& known = variants_[i]->cluster;
     // Most differ in their annotations, which are compared faster than specs.
     if (known.meta.annotations == cluster.meta.annotations && known.spec == cluster.spec &&
-        known.meta.deleted == cluster.meta.deleted &&
+        known.meta.uid == cluster.meta.uid && known.meta.deleted == cluster.meta.deleted &&
         known.status.growth == cluster.status.growth &&
         known.status.update == cluster.status.update &&
         known.status.endpoints.client == cluster.status.endpoints.client) {
@@ -195,6 +196,9 @@ Word SymbolTable::Put(api::EtcdCluster cluster) {
   ReadEncryption(*made);
   NoteAccepted(made->revision, made->phase);
   made->image = Put(made->desired.image);
+  made->identity = Put(made->desired.identity());
+  made->identity_state = api::IdentityStateOf(made->cluster);
+  made->position = PutPosition({made->desired.history.timelines, made->desired.history.position});
   variants_.push_back(std::move(made));
   CHECK(variants_.size() < 65536);
   return static_cast<Word>(variants_.size() - 1);
@@ -220,6 +224,23 @@ Word SymbolTable::Edited(Word variant, std::uint32_t key,
   const Word after = Put(cluster);
   edits_[edit] = after;
   return after;
+}
+
+Word SymbolTable::WithHistory(Word variant, const model::History& history) {
+  Variant& before = VariantOf(variant);
+  for (const auto& [known, after] : before.with_history) {
+    if (known == history) return after;
+  }
+  api::EtcdCluster cluster = before.cluster;
+  model::Apply(cluster, model::WriteHistory(history));
+  return before.with_history.emplace_back(history, Put(cluster)).second;
+}
+
+Word SymbolTable::PutPosition(const model::VolumePosition& position) {
+  const auto known = std::ranges::find(positions_, std::optional(position));
+  if (known != positions_.end()) return static_cast<Word>(known - positions_.begin());
+  positions_.emplace_back(position);
+  return static_cast<Word>(positions_.size() - 1);
 }
 
 PodRecipe SymbolTable::RecipeOf(Word variant, const std::string& parts) {

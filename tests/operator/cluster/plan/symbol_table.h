@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "operator/cluster/plan/desired.h"
@@ -50,6 +51,10 @@ struct Variant {
   std::uint64_t left_behind = 0;   // a bit for each name in the record of these
   Word revision = 0;
   Word image = 0;
+  Word identity = 0;
+  api::IdentityState identity_state = api::IdentityState::kUnrecorded;
+  Word position = 0;                                          // that its PVCs get
+  std::vector<std::pair<model::History, Word>> with_history;  // results of WithHistory()
 };
 
 // What a pod is made from.
@@ -98,6 +103,7 @@ class SymbolTable {
   // The variant after a change. `key` identifies the change, so that it is computed once.
   Word Edited(Word variant, std::uint32_t key,
               const std::function<void(api::EtcdCluster&)>& change);
+  Word WithHistory(Word variant, const model::History& history);
   // For a pod of this variant with these pod parts; "": the variant's own.
   PodRecipe RecipeOf(Word variant, const std::string& parts);
   const model::LastRestore& LastRestoreOf(std::uint8_t number) const {
@@ -107,6 +113,14 @@ class SymbolTable {
   Word Put(const Step& step, Word variant);
   const LateStep& StepOf(Word number) const { return steps_[number]; }
 
+  Word PutPosition(const model::VolumePosition& position);
+  const std::optional<model::VolumePosition>& PositionAt(Word number) const {
+    return positions_[number];
+  }
+
+  // Whether clusters have timelines, and PVCs have marks and positions. They tell apart states that
+  // otherwise differ only in how they were reached.
+  bool has_positions = false;
   // The message of a member's spec.leave. No decision depends on it, so it is not part of a state.
   std::map<Name, std::string> messages;
 
@@ -133,6 +147,7 @@ class SymbolTable {
   std::unordered_map<std::uint64_t, Word> edits_;
   std::unordered_map<std::uint32_t, PodRecipe> recipes_;
   std::vector<model::LastRestore> last_restores_;
+  std::vector<std::optional<model::VolumePosition>> positions_{std::nullopt};
   std::vector<LateStep> steps_{1};
   std::unordered_map<std::string, Word> known_steps_;
 };
