@@ -190,11 +190,13 @@ bool Drill::ApproveFirstChoice() {
   const std::set<std::string> risks = RisksOf(*choice);
   // After a planned stop, the user waits for the store, and for the target to take its handover.
   if (expected_.is_planned && risks.contains("UnreadableStore")) return true;
-  if (expected_.is_planned && !handover_.empty() && risks.contains("TwoWriters")) return true;
+  if (expected_.is_planned && !planned_.handover.empty() && risks.contains("TwoWriters"))
+    return true;
   Log("approving " + id + " of " + choices->dump());
   Count("choice: " + action);
   // Only the store can tell whether another cluster has stopped for a move.
-  const bool is_source_unknown = source_folder_ != site_->folder() && handover_.empty() &&
+  const bool is_source_unknown = planned_.source_folder != site_->folder() &&
+                                 planned_.handover.empty() &&
                                  risks == std::set<std::string>{"UnreadableStore"};
   if (expected_.needs_no_approval && !is_source_unknown)
     Fail("the cluster asks, although no write is at risk");

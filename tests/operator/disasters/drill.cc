@@ -13,7 +13,7 @@ namespace resources = kube::resources;
 Drill::Drill(std::uint64_t seed, const DrillOptions& options)
     : options_(options), random_(seed), git_(MakeManifests(options)) {
   site_ = MakeSite("db");
-  source_folder_ = site_->folder();
+  planned_.source_folder = site_->folder();
   expected_ = {.event = "creation", .exactly = 0};
   Log("* creating " + spec().dump());
   for (const Json& manifest : git_) site_->Apply(manifest);
@@ -211,7 +211,7 @@ void Drill::Write() {
   site_->servers.Write(changes);
   last_write_ = LastWriteIn(changes);
   highest_revision_ = std::max(highest_revision_, served_->history.revision());
-  if (is_in_planned_event_) return;  // a restore by time cannot tell the writes of one second apart
+  if (planned_.is_running) return;  // a restore by time cannot tell the writes of one second apart
   acknowledged_.push_back(
       {last_write_, served_->history.revision(), site_->Timeline(), scene().clock().WallNow()});
 }
@@ -219,8 +219,8 @@ void Drill::Write() {
 void Drill::Tick(bool may_write) {
   if (!model_.store_reachable() && scene().clock().Now() >= outage_end_)
     model_.SetStoreReachable(true);
-  if (is_in_planned_event_ || (may_write && random_.Chance(500))) Write();
-  if (is_in_planned_event_ && options_.has_mishaps) {
+  if (planned_.is_running || (may_write && random_.Chance(500))) Write();
+  if (planned_.is_running && options_.has_mishaps) {
     if (random_.Chance(150)) CrashOperator();
     if (peer_ && random_.Chance(150)) peer_->scene.api.StopAfterWrites(1 + random_.Below(12));
   }
@@ -232,7 +232,7 @@ void Drill::Tick(bool may_write) {
   }
   scene().Second();
   if (peer_) {
-    if (!peer_may_write_ && peer_->AcceptsWrites() && site_->AcceptsWrites())
+    if (!planned_.peer_may_write && peer_->AcceptsWrites() && site_->AcceptsWrites())
       Fail("both sides of the move accept writes");
     if (!peer_->scene.rests) Fail("the operator of the peer never becomes idle");
     if (!peer_->servers.violations().empty()) Fail(peer_->scene.Violations());

@@ -130,6 +130,15 @@ class Drill {
     std::string timeline;
     std::chrono::system_clock::time_point time;
   };
+  // The current planned event, and what earlier moves have left.
+  struct Planned {
+    bool is_running = false;
+    bool peer_may_write = false;
+    bool peer_has_own_writes = false;  // on volumes that were not handed over
+    kube::Json manifest_of_peer;       // from before it handed over; null if it has not
+    std::string source_folder;         // that Git names in spec.bootstrap
+    std::string handover;              // likewise
+  };
   struct Rehearsal {
     std::string uid;
     std::string timeline;
@@ -196,9 +205,6 @@ class Drill {
   io::Clock::Instant outage_end_;
   bool holds_base_backups_ = false;
   bool has_late_objects_ = false;  // created after the cluster began to serve
-  bool is_in_planned_event_ = false;
-  bool peer_may_write_ = false;
-  bool peer_has_own_writes_ = false;  // on volumes that were not handed over
 
   Expectation expected_;
   std::shared_ptr<Database> served_;
@@ -210,9 +216,7 @@ class Drill {
   std::map<std::string, std::string> passwords_;  // that clients have, by user
 
   Manifests git_;
-  std::string source_folder_;    // that Git names in spec.bootstrap
-  std::string handover_;         // likewise
-  kube::Json manifest_of_peer_;  // from before it handed over; null if it has not
+  Planned planned_;
   std::vector<Rehearsal> rehearsals_;
   std::unique_ptr<Site> site_;
   std::unique_ptr<Site> other_site_;  // a rehearsal, or the original of a copy

@@ -27,8 +27,8 @@ bool NamesTwoWriters(const Json& choice) {
 void Drill::CreatePeer(bool has_same_namespace) {
   peer_ = MakeSite(has_same_namespace ? site_->ns() : "db" + std::to_string(++objects_));
   Log("* the peer is " + peer_->folder());
-  peer_has_own_writes_ = false;
-  manifest_of_peer_ = nullptr;
+  planned_.peer_has_own_writes = false;
+  planned_.manifest_of_peer = nullptr;
 }
 
 void Drill::DeletePeerCluster() {
@@ -39,7 +39,7 @@ void Drill::DeletePeerCluster() {
 
 void Drill::StartTarget(const std::string& handover) {
   Log("* creating the target " + peer_->folder());
-  manifest_of_peer_ = nullptr;
+  planned_.manifest_of_peer = nullptr;
   for (const Json& secret : SaveCredentials()) {
     peer_->scene.api.Remove(resources::kSecrets, {peer_->ns(), kube::Name(secret)});
     peer_->Apply(secret);
@@ -53,12 +53,12 @@ void Drill::StartTarget(const std::string& handover) {
 
 void Drill::SwitchToTarget(const std::string& event, const std::string& handover) {
   if (is_over_) return;
-  if (!handover.empty()) manifest_of_peer_ = GitWithSource(kFirstStore).front();
-  source_folder_ = site_->folder();
-  handover_ = handover;
+  if (!handover.empty()) planned_.manifest_of_peer = GitWithSource(kFirstStore).front();
+  planned_.source_folder = site_->folder();
+  planned_.handover = handover;
   std::swap(site_, peer_);
   acknowledged_.clear();
-  const bool has_own_writes = std::exchange(peer_has_own_writes_, handover.empty());
+  const bool has_own_writes = std::exchange(planned_.peer_has_own_writes, handover.empty());
   const bool has_earlier_data = handover.empty() && !site_->Volumes().empty();
   EndPlannedEvent(event, has_own_writes || has_earlier_data || options_.has_mishaps);
 }
@@ -67,7 +67,7 @@ void Drill::TryMove(bool writes) {
   CreatePeer(false);
   LetStoresCatchUp();
   BeginPlannedEvent(writes ? "a trial move with writes" : "a trial move");
-  peer_may_write_ = true;
+  planned_.peer_may_write = true;
   peer_->pods.is_production = false;
   const auto is_ready = [&] {
     return peer_->AcceptsWrites() && peer_->scene.Settled(spec()["replicas"].get<std::size_t>());
@@ -78,7 +78,7 @@ void Drill::TryMove(bool writes) {
   rehearsals_.push_back({kube::Uid(peer_->scene.Cluster()), peer_->Timeline()});
   const std::shared_ptr<Database> copy = peer_->servers.running();
   if (writes) copy->Write(model_.AddWrite(LastWriteIn(copy->State())));
-  peer_has_own_writes_ = writes;
+  planned_.peer_has_own_writes = writes;
   DeletePeerCluster();
   StartTarget("");
   Await("the copy to resume without an approval", is_ready);
@@ -86,7 +86,7 @@ void Drill::TryMove(bool writes) {
   DeletePeerCluster();
   Count("trial move: resumed");
   peer_->pods.is_production = true;
-  peer_may_write_ = is_in_planned_event_ = false;
+  planned_.peer_may_write = planned_.is_running = false;
 }
 
 void Drill::MoveByHibernation(const PlannedStop& stop) {
@@ -153,11 +153,11 @@ void Drill::AbortHandover(bool target_first, std::uint64_t after_seconds) {
 }
 
 void Drill::RevertSource(bool recreates) {
-  if (manifest_of_peer_.is_null()) return;
+  if (planned_.manifest_of_peer.is_null()) return;
   BeginPlannedEvent(recreates ? "re-creating the source" : "reverting the source");
   if (recreates) {
     DeletePeerCluster();
-    peer_->Apply(manifest_of_peer_);
+    peer_->Apply(planned_.manifest_of_peer);
   } else {
     peer_->scene.ChangeSpec([](Json& live) { live.erase("handover"); });
   }
@@ -165,12 +165,12 @@ void Drill::RevertSource(bool recreates) {
         [&] { return NamesTwoWriters(peer_->scene.Cluster()["status"]["choices"][0]); });
   Work(5);
   Count("old manifest: the source stays stopped");
-  is_in_planned_event_ = false;
+  planned_.is_running = false;
 }
 
 void Drill::ReopenSource() {
   const Json choice = FindReopenChoice(*peer_);
-  peer_may_write_ = NamesTwoWriters(choice);
+  planned_.peer_may_write = NamesTwoWriters(choice);
   peer_->scene.Annotate(kApprove, kube::Text(choice, "/id"));
   Await("two writers", [&] { return peer_->AcceptsWrites() && site_->AcceptsWrites(); });
   Count("two writers, as approved");

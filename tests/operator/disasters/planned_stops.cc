@@ -9,7 +9,7 @@ using kube::Json;
 namespace resources = kube::resources;
 
 void Drill::BeginPlannedEvent(const std::string& event) {
-  is_in_planned_event_ = true;
+  planned_.is_running = true;
   AwaitAllMembers();
   Work(3);
   Log("* " + event + " at " + Describe(last_write_));
@@ -24,7 +24,7 @@ void Drill::EndPlannedEvent(const std::string& event, bool may_ask) {
   if (!is_over_ && served_ == before) Count(event + ": resumed");
   Work(2);
   before_restore_.reset();
-  is_in_planned_event_ = false;
+  planned_.is_running = false;
 }
 
 void Drill::AwaitStop(const std::function<bool()>& has_stopped) {

@@ -31,7 +31,7 @@ std::unique_ptr<Site> Drill::MakeSite(const std::string& name_space) {
     if (!report.version.empty()) report.version = report.server.version = options_.version;
   };
   site->pods.after_job = [this] {
-    if (is_in_planned_event_) Write();
+    if (planned_.is_running) Write();
   };
   return site;
 }
@@ -82,8 +82,10 @@ Manifests Drill::GitWithSource(const std::string& store) {
   Manifests manifests = git_;
   manifests.front()["spec"]["bootstrap"] = {
       {random_.Chance(500) ? "adopt" : "adoptIfPresent", true},
-      {"restore", {{"storeRef", RefTo(store)}, {"path", source_folder_}, {"newest", true}}}};
-  if (!handover_.empty()) manifests.front()["spec"]["bootstrap"]["handover"] = handover_;
+      {"restore",
+       {{"storeRef", RefTo(store)}, {"path", planned_.source_folder}, {"newest", true}}}};
+  if (!planned_.handover.empty())
+    manifests.front()["spec"]["bootstrap"]["handover"] = planned_.handover;
   return manifests;
 }
 
@@ -194,8 +196,8 @@ void Drill::SwitchToCopy(bool old_cluster_runs) {
   // Nothing ends the writes, so the clients have to stop.
   for (int second = 0; second < 15; ++second) Tick(false);
   if (is_over_) return;
-  source_folder_ = site_->folder();
-  handover_.clear();
+  planned_.source_folder = site_->folder();
+  planned_.handover.clear();
   other_site_ = ReplaceSite("db" + std::to_string(++objects_));
   if (!old_cluster_runs) StopOtherSite();
   Log("* moving to " + site_->folder() + (old_cluster_runs ? " beside the old cluster" : ""));
