@@ -16,7 +16,7 @@ namespace {
 // A store that is applied together with the cluster may fail at first.
 constexpr std::int32_t kSeedRetries = 3;
 
-std::optional<Concern> ConcernOf(Recency recency) {
+std::optional<Concern> ConcernOfRecency(Recency recency) {
   switch (recency) {
     case Recency::kCurrent:
     case Recency::kUnmarked:
@@ -157,7 +157,7 @@ Candidate AdoptionCandidate(const View& view, const VolumeSet& set) {
   }
   if (set.until && set.recency != Recency::kCurrent)
     choice.description += " Writes after " + api::FormatTime(*set.until) + " are lost.";
-  if (const auto concern = ConcernOf(set.recency)) adoption.Add(*concern);
+  if (const auto concern = ConcernOfRecency(set.recency)) adoption.Add(*concern);
   return adoption;
 }
 

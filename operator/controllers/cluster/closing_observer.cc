@@ -6,21 +6,26 @@
 #include "foundation/base/strings.h"
 #include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
+#include "operator/api/validate.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/closing.h"
 #include "operator/controllers/cluster/cluster_stores.h"
 #include "operator/controllers/listing.h"
 #include "operator/model/served_spec.h"
 #include "operator/model/timeline.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::controllers::cluster {
 namespace {
 
 using plan::ClosingJob;
 
-constexpr std::chrono::seconds kOfferRetryPause{5};
+constexpr std::chrono::seconds kCloseRetryPause{5};
+// Leaves the last attempt time to end, so that the status has its error.
+constexpr std::chrono::seconds kLastRetry{45};
 constexpr std::chrono::minutes kPodStartTimeMax{1};
 constexpr std::chrono::minutes kClosingJobTimeMax{2};
+constexpr std::chrono::minutes kDeletedStoreMemory{5};
 constexpr std::chrono::seconds kHandoverAnswerAgeMin{30};
 
 // A forgotten source may wait for months, so the pauses between its pods grow.
@@ -55,11 +60,12 @@ Result<plan::ClosingFacts> ClosingObserver::Observe(const plan::View& view) {
   PodNames needed;
   const bool may_act = view.formed() && (!view.spec().paused || meta.deleted) &&
                        view.observed().identity.state != api::IdentityState::kCopied;
+  if (model::HasToolsOf(view.spec(), model::kClosingRelease)) TRY(RememberStores(view));
   if (may_act && plan::IsStoringClosing(view)) facts.jobs = TRY(StoreClosing(view, needed));
   if (may_act && plan::AsksToReopen(view)) {
     facts.handover = TRY(AskAboutHandover(view, needed));
   } else {
-    Forget({meta.namespace_name, meta.name});
+    RememberedFor(view).handover = {};
   }
   if (view.desired().history.sequence == 0) return facts;  // it was never closed
   for (const kube::ObjectPtr& pod : TRY(cached_.List(kube::resources::kPods, meta.namespace_name,
@@ -70,6 +76,22 @@ Result<plan::ClosingFacts> ClosingObserver::Observe(const plan::View& view) {
     TRY(jobs_.Delete(job));
   }
   return facts;
+}
+
+ClosingObserver::Remembered& ClosingObserver::RememberedFor(const plan::View& view) {
+  const MutexLock lock(mutex_);
+  return clusters_[NameFolder(view)];
+}
+
+Status ClosingObserver::RememberStores(const plan::View& view) {
+  auto& stores = RememberedFor(view).stores;
+  for (const kube::ObjectPtr& store :
+       TRY(cached_.List(kube::resources::kEtcdBackupStores, view.desired().ns(), "")))
+    stores[kube::Name(*store)] = {store, view.now()};
+  std::erase_if(stores, [&](const auto& store) {
+    return !view.desired().deleted() && store.second.time + kDeletedStoreMemory < view.now();
+  });
+  return {};
 }
 
 Result<std::vector<ClosingJob>> ClosingObserver::StoreClosing(const plan::View& view,
@@ -92,14 +114,22 @@ Result<std::vector<ClosingJob>> ClosingObserver::StoreClosing(const plan::View& 
   for (const std::string& store : stores) {
     const backup::Job job = TRY(Run(view, store, {backup_contract::kCloseCommand, folder}, needed));
     ClosingJob& state = states.emplace_back(StateOfJob(store, job, view.now()));
+    // The store's Secret or PVC may have been deleted together with the cluster.
+    if (cluster.meta.deleted && !state.problem.empty()) state.state = ClosingJob::State::kFailed;
     if (state.state != ClosingJob::State::kFailed) continue;
     // Only these are expected to have the last writes.
     const bool has_archive = cluster.spec.archive && cluster.spec.archive->store_ref.name == store;
-    if (store != closing.store && !has_archive) state = {store, ClosingJob::State::kDone};
     const auto* failed = job.As<backup::JobFailed>();
-    const bool has_paused =
-        failed == nullptr || failed->finished <= view.now() - GrowingPause(view, kOfferRetryPause);
-    if (plan::IsHandedOver(view) && store == closing.store && has_paused) TRY(jobs_.Delete(job));
+    const bool is_expected = store == closing.store || has_archive;
+    if (!is_expected &&
+        (failed == nullptr || failed->reason == backup_contract::kReasonBackupNotFound)) {
+      state = {store, ClosingJob::State::kDone};
+    } else if (failed != nullptr) {
+      state.state = ClosingJob::State::kRunning;  // until the planner gives up
+      if (failed->finished <= view.now() - GrowingPause(view, kCloseRetryPause) &&
+          (plan::IsHandedOver(view) || view.now() < closing.time + kLastRetry))
+        TRY(jobs_.Delete(job));
+    }
   }
   return states;
 }
@@ -107,11 +137,7 @@ Result<std::vector<ClosingJob>> ClosingObserver::StoreClosing(const plan::View& 
 Result<std::optional<plan::HandoverAnswer>> ClosingObserver::AskAboutHandover(
     const plan::View& view, PodNames& needed) {
   const model::Closing& closing = *plan::ClosingOf(view);
-  LastAnswer* last = nullptr;  // only this worker uses or erases the entry
-  {
-    const MutexLock lock(mutex_);
-    last = &answers_[NameFolder(view)];
-  }
+  LastAnswer* const last = &RememberedFor(view).handover;
   const std::string subject = view.desired().uid() + " " + closing.handover;
   if (last->subject != subject) *last = {subject};
   std::optional<plan::HandoverAnswer>& answer = last->answer;
@@ -158,12 +184,19 @@ Result<backup::Job> ClosingObserver::Run(const plan::View& view, const std::stri
   backup::AddTimelines(cluster, spec);
   spec.labels[kLabelResolves] = cluster.meta.name;
   spec.deadline = kClosingJobTimeMax;
-  return jobs_.Start(spec, store);
+  const auto& stores = RememberedFor(view).stores;
+  const auto seen = stores.find(store);
+  const bool exists =
+      cached_.Get(kube::resources::kEtcdBackupStores, {view.desired().ns(), store}).ok();
+  if (exists || !cluster.meta.deleted || seen == stores.end()) return jobs_.Start(spec, store);
+  const auto deleted = api::FromJson<api::EtcdBackupStore>(*seen->second.object);
+  if (!deleted.ok() || !api::Validate(*deleted).empty()) return jobs_.Start(spec, store);
+  return jobs_.StartPod(spec.owner, backup::MakeJobPod(spec, *deleted));
 }
 
 void ClosingObserver::Forget(const kube::ObjectRef& cluster) {
   const MutexLock lock(mutex_);
-  answers_.erase(cluster.ns + "/" + cluster.name);
+  clusters_.erase(cluster.ns + "/" + cluster.name);
 }
 
 }  // namespace quorate::op::controllers::cluster

@@ -2,7 +2,8 @@
 // ask about a handover or withdraw it (backup/contract/closing.h).
 //
 // All of these commands can be repeated. The last answer about a handover is kept in memory only: a
-// new operator asks again.
+// new operator asks again. So are the EtcdBackupStores, because `helm uninstall` deletes them a
+// moment before their cluster.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one cluster.
@@ -37,6 +38,19 @@ class ClosingObserver {
     std::optional<plan::HandoverAnswer> answer{};
   };
 
+  struct SeenStore {
+    kube::ObjectPtr object;
+    api::Time time{};
+  };
+  struct Remembered {
+    LastAnswer handover{};
+    std::map<std::string, SeenStore> stores{};  // by name
+  };
+
+  // Only the cluster's worker uses or erases the entry.
+  Remembered& RememberedFor(const plan::View& view);
+  Status RememberStores(const plan::View& view);
+
   // Each of these adds the pods that must stay to `needed`.
   Result<std::vector<plan::ClosingJob>> StoreClosing(const plan::View& view, PodNames& needed);
   Result<std::optional<plan::HandoverAnswer>> AskAboutHandover(const plan::View& view,
@@ -47,7 +61,7 @@ class ClosingObserver {
   kube::Reader& cached_;
   backup::JobRunner jobs_;
   Mutex mutex_;
-  std::map<std::string, LastAnswer> answers_ QUORATE_GUARDED_BY(mutex_);  // by namespace and name
+  std::map<std::string, Remembered> clusters_ QUORATE_GUARDED_BY(mutex_);  // by namespace and name
 };
 
 }  // namespace quorate::op::controllers::cluster

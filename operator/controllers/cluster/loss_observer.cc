@@ -23,7 +23,8 @@ using backup_contract::Resolution;
 using kube::Json;
 namespace resources = kube::resources;
 
-constexpr std::chrono::minutes kAskAgainAfter{1};
+constexpr std::chrono::seconds kAskAgainAfter{60};
+constexpr std::chrono::seconds kAskSourceAgainAfter{10};
 // After this, the other choices are offered with a warning.
 constexpr std::chrono::minutes kAnswerTimeout{1};
 // A store that is applied together with the cluster may be created a moment after it.
@@ -63,6 +64,21 @@ bool HasVolumesFromOwnFolder(const plan::View& view) {
 
 Resolution NoAnswer(std::string reason, std::string message) {
   return {.obstacle = backup_contract::Obstacle{std::move(reason), std::move(message)}};
+}
+
+// A source that has stopped without a closing looks as if it ran, until its last heartbeat is old.
+// So PVCs that lack its writes wait until it is archived again, or is known to have stopped.
+bool AwaitsSignOfSource(const plan::View& view, const Resolution& source) {
+  constexpr std::chrono::minutes kWaitMax{4};
+  const auto archived = api::ParsePreciseTime(source.archived_at);
+  const auto& created = view.desired().cluster.meta.created;
+  if (source.has_stopped || !archived || !created || *archived > *created ||
+      view.now() > *created + kWaitMax ||
+      plan::FindStoresToAsk(view) != plan::StoresToAsk::kNamedSource)
+    return false;
+  const auto order =
+      Compare(plan::PositionOf(*plan::EarlierVolumeSets(view).front().newest), source.newest);
+  return order == backup_contract::Order::kContained || order == backup_contract::Order::kDiverged;
 }
 
 // nullopt: the job has not ended.
@@ -134,7 +150,8 @@ Result<plan::LossFacts> LossObserver::Observe(const plan::View& view, kube::Read
     Question& question = (*questions)[subject.pod];
     if (question.digest != digest) question = {digest, view.now()};
     TRY(Ask(view, subject, question));
-    facts.stores.push_back({subject.store, question.answer, of_source});
+    const bool is_final = question.answer && !AwaitsSignOfSource(view, *question.answer);
+    facts.stores.push_back({subject.store, is_final ? question.answer : std::nullopt, of_source});
   }
   return facts;
 }
@@ -173,7 +190,11 @@ Result<std::vector<LossObserver::Subject>> LossObserver::FindSubjects(
 }
 
 Status LossObserver::Ask(const plan::View& view, const Subject& subject, Question& question) {
-  if (question.answer && view.now() < question.since + kAskAgainAfter) return {};
+  if (question.answer) {
+    const auto pause =
+        AwaitsSignOfSource(view, *question.answer) ? kAskSourceAgainAfter : kAskAgainAfter;
+    if (view.now() < question.since + pause) return {};
+  }
   const api::EtcdCluster cluster = model::WithoutUnapprovedUpdate(view.desired().cluster);
   const std::string& name = subject.pod;
   backup::Job job = TRY(jobs_.Find(cluster.meta, name));

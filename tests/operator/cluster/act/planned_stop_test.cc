@@ -258,6 +258,25 @@ TEST_F(PlannedStopTest, ACopyWhoseSourceStillRunsResumesOnItsVolumes) {
   EXPECT_FALSE(cluster_.etcd.closed());
 }
 
+TEST_F(PlannedStopTest, ASourceThatHasJustStoppedWithoutAClosingIsNotTakenForRunning) {
+  Begin();
+  source_.archived_at = kube::FormatTime(cluster_.clock.WallNow());
+  RecreateWithSource(/*has_stopped=*/false);
+  Pass(100);
+  EXPECT_EQ(Field("/clusterID"), "");
+  source_.has_stopped = true;
+  EXPECT_TRUE(Offers("Restore"));
+}
+
+TEST_F(PlannedStopTest, AStoreThatIsDeletedWithItsClusterStillGetsTheClosing) {
+  Begin();
+  Patch(Json::parse(R"({"archive": {"storeRef": {"name": "s"}}})"));
+  cluster_.api.Delete(resources::kEtcdBackupStores, {"db", "s"});
+  Pass(1);
+  Recreate(R"({"adopt": true})");
+  EXPECT_EQ(closings_, 1);
+}
+
 TEST_F(PlannedStopTest, CurrentVolumesResumeWhileTheirOwnStoreIsDown) {
   Begin();
   store_is_down_ = true;
