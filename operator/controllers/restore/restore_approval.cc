@@ -36,6 +36,9 @@ std::string StartedBefore(const std::string& time) {
 bool CameWithBootstrappedCluster(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
   const api::EtcdCluster& cluster = *input.cluster;
+  // The operator has created it for a choice that was approved on this very EtcdCluster.
+  const auto made_for = restore.meta.labels.find(std::string(api::kLabelClusterUid));
+  if (made_for != restore.meta.labels.end() && made_for->second == cluster.meta.uid) return false;
   const auto& bootstrap = cluster.spec.bootstrap;
   const bool is_new = model::RecordedClusterId(cluster, input.history).empty() &&
                       input.history.last_restore.restores.empty();

@@ -436,6 +436,14 @@ TEST_F(TestRestoreTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApprova
   EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
 }
 
+TEST_F(TestRestoreTest, AChoiceOfANewClusterNeedsNoSecondApproval) {
+  input_.cluster.emplace().spec.bootstrap.emplace().restore.emplace();
+  input_.cluster->meta.created = input_.now;
+  input_.restore.meta.labels["quorate.dev/cluster-uid"] = input_.cluster->meta.uid = "new";
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  EXPECT_EQ(input_.restore.status.plan_id_required, "");
+}
+
 TEST_F(TestRestoreTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   RunTest(kNotReached);
   input_.now += std::chrono::hours(1);
