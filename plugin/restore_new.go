@@ -251,11 +251,17 @@ func defaultCluster(version string, sizeBytes int64) *unstructured.Unstructured 
 
 // copyCluster takes the spec without what belongs to the original alone: its address, and its claim to be kept.
 func copyCluster(ctx context.Context, c *client, name string) (*unstructured.Unstructured, error) {
-	original, err := get[struct{ Spec map[string]any }](ctx, c, clusters, name)
+	original, err := get[struct {
+		Spec   map[string]any
+		Status struct{ Voters float64 }
+	}](ctx, c, clusters, name)
 	if err != nil {
 		return nil, err
 	}
 	spec := original.Spec
+	if spec["replicas"] == 0.0 {
+		spec["replicas"] = original.Status.Voters
+	}
 	for _, field := range []string{"archive", "deletion", "deletionProtection"} {
 		delete(spec, field)
 	}
