@@ -220,7 +220,7 @@ TEST(DisastersTest, ARestoreWarnsOfNewerRetainedVolumes) {
 }
 
 TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
-  RunSeeds(3, [](sim::Prng& random) {
+  RunSeeds(4, [](sim::Prng& random) {
     const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
                                .archives = random.Chance(850),
                                .encrypts = random.Chance(400),
