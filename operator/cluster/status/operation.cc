@@ -377,6 +377,8 @@ class OperationFinder {
     status.done = progress.done;
     status.total = progress.total;
     status.message = words.title;
+    if (type == OperationType::kHibernate && view_.desired().history.position.IsHandedOver())
+      status.message = "Stopping after the handover";
     if (type == OperationType::kSwitchTls) {
       status.message += api::IsEncrypted(view_.spec()) ? " on" : " off";
     }
