@@ -23,6 +23,12 @@ bool HasGivenUpClosing(const View& view, const PlanMaker& plans) {
                                              view.now() - *before.since >= kCloseTimeMax);
 }
 
+// "EtcdBackupStore NAME PREDICATE: CAUSE"
+std::string DescribeStore(const ClosingJob& job, const std::string& predicate) {
+  return "EtcdBackupStore " + job.store + " " + predicate + (job.problem.empty() ? "" : ": ") +
+         job.problem.substr(0, kClosingProblemBytesMax);
+}
+
 // REQUIRES: the final backup is complete, if one is due.
 Verdict EndWrites(const View& view, const PlanMaker& plans, const std::string& why,
                   const model::PlannedStop& stop) {
@@ -74,22 +80,20 @@ Verdict AwaitStores(const View& view, const PlanMaker& plans, const std::string&
   closing.problem.clear();
   for (const ClosingJob& job : view.observed().closing.jobs) {
     if (job.state == ClosingJob::State::kDone) continue;
-    const std::string store = "EtcdBackupStore " + job.store;
-    const std::string cause =
-        job.problem.empty() ? "" : ": " + job.problem.substr(0, kClosingProblemBytesMax);
     const bool has_offer = IsHandedOver(view) && job.store == closing.store;
     if (is_late && has_offer && !view.desired().deleted()) {
       return plans.WaitBriefly<WaitingForUser>(
           view, "", why,
-          store + " to accept the offer" + cause + "; to abort, remove spec.handover");
+          DescribeStore(job, "to accept the offer") + "; to abort, remove spec.handover");
     }
     if (!is_late && (has_offer || job.state == ClosingJob::State::kRunning)) {
       return plans.WaitBriefly(
-          view, "", why, store + " to record revision " + std::to_string(closing.revision) + cause);
+          view, "", why,
+          DescribeStore(job, "to record revision " + std::to_string(closing.revision)));
     }
     if (IsHandedOver(view) && !has_offer) continue;
     closing.stored = false;
-    closing.problem = store + " may lack the last writes" + cause;
+    closing.problem = DescribeStore(job, "may lack the last writes");
   }
   return plans.Act(RecordClosing{closing}, "",
                    why + "; " + DescribeClosing(view) +
