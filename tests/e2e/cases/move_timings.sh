@@ -14,6 +14,8 @@ event() {
   echo "$(now_ms)|$1" >>"$LOGS/events.txt"
 }
 write_times() { cut -d' ' -f3 "$LOGS/$1.journal" | sort -n; }
+# The pod with the restore container is re-created as soon as the cluster has formed.
+has_restored() { restore_container '.terminated.exitCode == 0' || holds .status.clusterID; }
 
 start_sites
 start_orders
@@ -26,7 +28,7 @@ event "The target waits, and the source gets spec.handover" holds .spec.handover
 event "The final backup is complete" backup_is orders-handover Completed
 event "The source has offered its data" holds .status.history.position.closing.stored
 at new
-event "The target has restored it" restore_container '.terminated.exitCode == 0'
+event "The target has restored it" has_restored
 event "Three members are ready" is_ready orders 3
 wait "$MOVE_PID" || fail "the move failed: $(cat "$LOGS/move.txt")"
 MOVE_PID=""
