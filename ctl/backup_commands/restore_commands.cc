@@ -214,6 +214,13 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   if (!cluster.ok()) return run.Failed(cluster.error());
   const Status added = AddOptionsFromStore(run, session, store, *source, *cluster, options);
   if (!added.ok()) return run.Failed(added.error());
+  // The first revision of a restored timeline has no row, so the restored data may end far below
+  // the revision that the bump was computed for.
+  if (options.bumped_revision_min > 0) {
+    options.bumped_revision_min =
+        std::max<std::int64_t>(options.bumped_revision_min,
+                               target.revision + static_cast<std::int64_t>(options.bump_revision));
+  }
   options.later = source->later.get();
   const auto result = [&] {
     cli::ProgressLine progress(session, "Restoring");
