@@ -21,6 +21,8 @@ class Row:
     chart: bool = False
     cell: tuple[str, str] | None = None  # a table's caption and a column; rows with the same title share a line
     heading: str = "measurement"  # of that table's first column
+    floor: float | None = None  # what the delays of links and disks alone would take
+    round_trip: float | None = None  # in the row's unit; the table also shows the figures as multiples of it
 
 
 @dataclasses.dataclass(frozen=True)

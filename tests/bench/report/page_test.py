@@ -45,6 +45,10 @@ class PageTest(unittest.TestCase):
             lines = tables([summarize(Row("a", "CPU, s"), pairs)])
             self.assertTrue(lines[0].endswith(f"| {heading} |") and lines[2].endswith(f"{cell} |"), lines)
 
+    def test_a_row_with_distance_shows_its_floor_and_its_round_trips(self) -> None:
+        text = self.write((Row("a", "put", floor=32, round_trip=30), 60, 45))
+        self.assertIn("| put | 32.0 | 60.0 | 45.0 | 1.33 | 1.07 / 2.00 / 1.50 |\n", text)
+
     def test_an_unfinished_or_descriptive_figure_has_no_ratio(self) -> None:
         text = self.write((Row("a", "start", time_limit=120), 120, 2), (Row("b", "list"), None, 3),
                           (Row("c", "busy", compared=False), 1, 2), (Row("d", "CPU"), 2, 1),

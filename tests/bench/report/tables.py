@@ -17,14 +17,24 @@ def sides(result: Result) -> list[str]:
     return [median(side, result.row.time_limit) for side in (result.etcd, result.quorate)]
 
 
+def in_round_trips(result: Result) -> str:
+    round_trip = result.row.round_trip
+    if not round_trip:
+        return "-"
+    values = [result.row.floor, *(side.median if side else None for side in (result.etcd, result.quorate))]
+    return " / ".join("-" if value is None else figure(value / round_trip) for value in values)
+
+
 def list_table(results: Sequence[Result], baseline: str) -> Table:
     """Leaves out the columns that have no figure."""
     name = interval_name(results)
-    table = [["measurement", baseline, "Quorate", f"{baseline} / Quorate", name or ""]]
+    table = [["measurement", "floor", baseline, "Quorate", f"{baseline} / Quorate", name or "",
+              f"round trips: floor / {baseline} / Quorate"]]
     for result in results:
         ratio = f"**{median(result.ratio)} behind**" if result.behind else median(result.ratio)
         interval = f"{figure(result.ratio.low)} - {figure(result.ratio.high)}" if name and result.ratio else "-"
-        table.append([result.row.title, *sides(result), ratio, interval])
+        floor = "-" if result.row.floor is None else figure(result.row.floor)
+        table.append([result.row.title, floor, *sides(result), ratio, interval, in_round_trips(result)])
     columns = [column for column in zip(*table) if set(column[1:]) != {"-"}]
     return [list(line) for line in zip(*columns)]
 

@@ -15,8 +15,10 @@ import (
 )
 
 type Options struct {
-	Program     string // quorate-server or etcd
-	Dir         string // for data, logs and certificates
+	Program     string   // quorate-server or etcd
+	Flags       []string // in addition to those that the other options set
+	Environment []string // in addition to that of this process
+	Dir         string   // for data, logs and certificates
 	Members     int
 	MemoryBytes int64 // the limit of each member
 	TLS         bool  // mutual TLS for clients and peers
@@ -83,14 +85,15 @@ func (c *Cluster) startMember(i int) error {
 		return err
 	}
 	member := &Member{
-		Name:      name,
-		Address:   address(clientPort + i),
-		ClientURL: c.url(clientPort + i),
-		Disk:      disk,
-		DataDir:   filepath.Join(disk.dir, "data"),
-		logPath:   filepath.Join(c.options.Dir, name+".log"),
-		cgroup:    group,
-		onExit:    c.options.OnExit,
+		Name:        name,
+		Address:     address(clientPort + i),
+		ClientURL:   c.url(clientPort + i),
+		Disk:        disk,
+		DataDir:     filepath.Join(disk.dir, "data"),
+		logPath:     filepath.Join(c.options.Dir, name+".log"),
+		environment: c.options.Environment,
+		cgroup:      group,
+		onExit:      c.options.OnExit,
 	}
 	member.command = c.commandLine(i, member)
 	c.Members = append(c.Members, member)
@@ -123,7 +126,7 @@ func (c *Cluster) commandLine(i int, member *Member) []string {
 	if c.options.TLS {
 		command = append(command, tlsFlags(c.options.Dir)...)
 	}
-	return command
+	return append(command, c.options.Flags...)
 }
 
 func (c *Cluster) url(port int) string {

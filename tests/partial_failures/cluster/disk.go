@@ -25,7 +25,8 @@ const (
 // Forever is a delay that lasts until it is changed.
 const Forever = 24 * time.Hour
 
-// A Disk injects faults below the system calls, so they hit Quorate and etcd alike.
+// A Disk injects faults below the system calls, so they hit Quorate and etcd alike. This process must not open
+// its files: if it exited with one open, it would wait for its own FUSE server forever.
 type Disk struct {
 	fuse.RawFileSystem
 	dir                  string
@@ -61,7 +62,7 @@ func (d *Disk) mountFUSE() error {
 		return err
 	}
 	d.RawFileSystem = fs.NewNodeFS(root, &fs.Options{})
-	options := &fuse.MountOptions{DirectMountStrict: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH}
+	options := &fuse.MountOptions{DirectMountStrict: true, DisableXAttrs: true, DisabledCapabilities: fuse.CAP_PASSTHROUGH}
 	if d.server, err = fuse.NewServer(d, d.dir, options); err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func (d *Disk) remove() (err error) {
 
 func await(delay *atomic.Int64) {
 	for begin := time.Now(); time.Since(begin) < time.Duration(delay.Load()); {
-		time.Sleep(10 * time.Millisecond)
+		SleepUntil(time.Now().Add(min(time.Duration(delay.Load())-time.Since(begin), 10*time.Millisecond)))
 	}
 }
 

@@ -20,10 +20,11 @@ type Member struct {
 	DataDir   string
 	Disk      *Disk
 
-	command []string
-	logPath string
-	cgroup  cgroup
-	onExit  func(error)
+	command     []string
+	environment []string
+	logPath     string
+	cgroup      cgroup
+	onExit      func(error)
 
 	process   *os.Process
 	pid       atomic.Int64
@@ -42,7 +43,7 @@ func (m *Member) start() error {
 	// The process joins its cgroup before the server starts, because the server reads its limit once.
 	shell := []string{"-c", `echo $$ >"$0" && exec "$@"`, filepath.Join(m.cgroup.dir, "cgroup.procs")}
 	cmd := exec.Command("sh", append(shell, m.command...)...)
-	cmd.Env = append(os.Environ(), "QUORATE_NETWORK_THREADS=4") // as on a large node; etcd ignores it
+	cmd.Env = append(os.Environ(), m.environment...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A relay forwards connections to a member's peer port, with the delay and the faults of its links.
+// A relay forwards connections to a port of a member, with the delay and the faults of its links.
 type relay struct {
 	listener net.Listener
 	target   string
@@ -24,6 +24,18 @@ type chunk struct {
 
 func (c *Cluster) usesRelays() bool {
 	return c.options.FaultyLinks || c.options.RoundTrip > 0
+}
+
+// StartClientRelay returns an address that is one round trip away from the member. It cannot be used with FaultyLinks.
+func (c *Cluster) StartClientRelay(member *Member) (string, error) {
+	listener, err := net.Listen("tcp", c.NewProxyAddress())
+	if err != nil {
+		return "", err
+	}
+	r := &relay{listener, member.Address, c, member}
+	c.relays = append(c.relays, r)
+	go r.accept()
+	return listener.Addr().String(), nil
 }
 
 func (r *relay) accept() {
@@ -73,7 +85,7 @@ func deliver(chunks <-chan chunk, to net.Conn, link *Link) {
 	defer to.Close()
 	defer link.carry(0) // a cut link carries no FIN either
 	for chunk := range chunks {
-		time.Sleep(time.Until(chunk.due))
+		SleepUntil(chunk.due)
 		link.carry(len(chunk.data))
 		_, _ = to.Write(chunk.data) // after an error, the opposite direction fails too and closes the sender
 	}
