@@ -13,6 +13,9 @@ set_tests_properties(partial_failures.matrix_sample partial_failures.matrix PROP
   COST 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 set_tests_properties(partial_failures.matrix PROPERTIES LABELS slow TIMEOUT 10800 RUN_SERIAL TRUE)
 
+add_test(NAME partial_failures.matrix_verdict COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} test -count=1 -vet=off -trimpath
+  -gcflags=all=-dwarf=false .)
 add_test(NAME partial_failures.cgroups COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR}/cluster test -v -count=1 -vet=off -trimpath
   -gcflags=all=-dwarf=false cgroup.go cgroup_test.go)
-set_tests_properties(partial_failures.cgroups PROPERTIES LABELS chaos TIMEOUT 600 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")
+set_tests_properties(partial_failures.matrix_verdict partial_failures.cgroups PROPERTIES LABELS chaos TIMEOUT 600
+  ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

@@ -56,7 +56,7 @@ func (o openCalls) start(r *run, member *cluster.Member) error {
 func runOpenCallsClient(address string, certificateDir ...string) (err error) {
 	r := &run{cluster: &cluster.Cluster{}, greedy: newGroup(context.Background())}
 	if len(certificateDir) > 0 {
-		if r.cluster.TLS, err = cluster.LoadCertificates(certificateDir[0]); err != nil {
+		if r.cluster.TLS, err = cluster.LoadCertificates(certificateDir[0], "member"); err != nil {
 			return err
 		}
 	}

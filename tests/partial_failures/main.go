@@ -38,6 +38,7 @@ var (
 	useMatrix      = flag.Bool("matrix", false, "run the client matrix on etcd and on Quorate; the scenarios are its faults")
 	clientNames    = flag.String("clients", "*", "with --matrix: names or patterns of clients, separated by commas")
 	reuse          = flag.String("reuse", "", "with --matrix: take the last results of etcd, or of etcd,quorate, if any")
+	record         = flag.String("record", "", "with --matrix: run only Quorate, and add its losses to the record of this release")
 	allowElections = flag.Bool("allow-elections", false, "with --matrix: excuse failed calls if a busy machine causes an election")
 )
 

@@ -18,7 +18,7 @@ import (
 // The clients' data in this subdirectory of the logs is removed after each run.
 const scratchDir = "scratch"
 
-// A matrix runs real clients through ordinary faults. What a client keeps on etcd, it must keep on Quorate.
+// A matrix runs real clients through ordinary faults. What a client keeps on etcd or on a release, it must keep.
 type matrix struct {
 	faults  []fault
 	clients []*matrixClient
@@ -36,6 +36,9 @@ func selectMatrix(patterns []string) (x matrix, err error) {
 		return x, err
 	}
 	x.clients, err = selectByName(matrixClients, strings.Split(*clientNames, ","), clientName)
+	if !slices.Contains(x.clients, crowd) {
+		x.clients = append(x.clients, crowd)
+	}
 	return x, err
 }
 
@@ -66,7 +69,7 @@ func (x matrix) install() (etcd string, err error) {
 		return "", err
 	}
 	for _, client := range slices.Concat(x.clients, x.judges()) {
-		if client.dir != "" {
+		if client.dir != "" || client.install == nil {
 			continue
 		}
 		if client.dir, err = client.install(); err != nil {
@@ -83,19 +86,26 @@ func (x matrix) runAll(ctx context.Context, options cluster.Options) (err error)
 	if etcdOptions.Program, err = x.install(); err != nil {
 		return err
 	}
+	releases, err := loadReleases()
+	if err != nil {
+		return err
+	}
 	var comparisons []comparison
 	for _, f := range x.faults {
-		etcd, etcdErr := measureOrReuse(ctx, "etcd", f, x.judges(), etcdOptions)
-		if *server == "etcd" && ctx.Err() == nil { // only records the results, for --reuse
-			err = errors.Join(err, etcdErr)
-			continue
+		c := comparison{fault: f, clients: f.selectClients(x.clients), releases: releases}
+		var etcdErr, quorateErr error
+		if *record == "" {
+			c.etcd, etcdErr = measureOrReuse(ctx, "etcd", f, f.selectClients(x.judges()), etcdOptions)
 		}
-		quorate, quorateErr := measureOrReuse(ctx, "quorate", f, x.clients, options)
+		if *server != "etcd" && ctx.Err() == nil { // etcd alone only saves its results, for --reuse
+			c.quorate, quorateErr = measureOrReuse(ctx, "quorate", f, c.clients, options)
+		}
 		if err = errors.Join(err, etcdErr, quorateErr); ctx.Err() != nil {
 			return errors.Join(err, ctx.Err())
 		}
-		if etcd != nil && quorate != nil {
-			c := comparison{f, x.clients, etcd, quorate}
+		if *record != "" && c.quorate != nil {
+			err = errors.Join(err, recordRelease(*record, f, c.quorate))
+		} else if c.etcd != nil && c.quorate != nil {
 			comparisons = append(comparisons, c)
 			err = errors.Join(err, c.check())
 		}
@@ -118,6 +128,7 @@ func measureOrReuse(ctx context.Context, server string, f fault, clients []*matr
 		}
 	}
 	options.Dir = filepath.Join(options.Dir, name)
+	options.TLS, options.Flags = f.secure, []string{"--bcrypt-cost=4"} // each call of etcdctl logs in
 	defer os.RemoveAll(filepath.Join(options.Dir, scratchDir))
 	m := &matrixRun{fault: f, clients: clients, dir: options.Dir}
 	r, err := runScenario(ctx, m.asScenario(), options)

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
@@ -15,17 +16,26 @@ func startEtcdctl(m *matrixRun, c *cell) error {
 	etcdctl := func(words ...string) *exec.Cmd {
 		cmd := m.command(c, filepath.Join(c.client.dir, "etcdctl"),
 			"--endpoints", strings.Join(c.endpoints, ","), "--dial-timeout", callTimeout.String())
+		for name, value := range m.credentials() {
+			cmd.Args = append(cmd.Args, "--"+name, value)
+		}
 		cmd.Args = append(cmd.Args, words...)
 		return cmd
 	}
+	call := func(timeout time.Duration, words ...string) error {
+		if err := runToEnd(etcdctl(append(words, "--command-timeout="+timeout.String())...)); err != nil {
+			return fmt.Errorf("%s: %w", words[0], err)
+		}
+		return nil
+	}
 	c.call = func() {
-		timeout := "--command-timeout=" + callTimeout.String()
-		err := runToEnd(etcdctl("put", timeout, "/puts/"+c.name, "value"))
+		err := call(callTimeout, "put", "/puts/"+c.name, "value")
 		if err == nil {
-			err = runToEnd(etcdctl("get", timeout, "--prefix", pagePrefix))
+			err = call(callTimeout, "get", "--prefix", pagePrefix)
 		}
 		c.endCall(err)
 	}
+	c.longCall = func() { c.end(assetLongCall, call(longTimeout, "get", "--prefix", pagePrefix)) }
 	lease, err := m.admin.Grant(m.ctx, int64(matrixTTL.Seconds()))
 	if err != nil {
 		return err
@@ -42,5 +52,6 @@ func startEtcdctl(m *matrixRun, c *cell) error {
 		m.follow(c, etcdctl("lease", "keep-alive", fmt.Sprintf("%x", lease.ID)), ignore, assetLease),
 		m.follow(c, etcdctl("lock", ttl, c.keys[assetLock]), ignore, assetLock),
 		m.follow(c, etcdctl("lock", ttl, c.queue()), onQueueLine, assetQueue),
-		m.follow(c, etcdctl("watch", watchedKey), c.onEvent, assetWatch))
+		m.follow(c, etcdctl("watch", watchedKey), c.onEvent, assetWatch),
+		m.follow(c, etcdctl("watch", c.idleKey()), c.onIdleEvent, assetIdleWatch))
 }

@@ -17,7 +17,8 @@ import (
 // transaction in PostgreSQL. Its watch cannot be seen from outside, and counts as lost only if Patroni spins on it.
 func patroni(version string) *matrixClient {
 	name := "patroni-" + version
-	return &matrixClient{name: name, lacks: []asset{assetQueue, assetWatch}, start: startPatroni, install: func() (string, error) {
+	held := []asset{assetLease, assetLock, assetCalls, assetRecovery}
+	return &matrixClient{name: name, assets: held, start: startPatroni, install: func() (string, error) {
 		if _, err := installPostgres(); err != nil {
 			return "", err
 		}
@@ -61,7 +62,7 @@ var installPostgres = sync.OnceValues(func() (p postgres, err error) {
 const patroniConfiguration = `
 scope: %[1]s
 name: node
-etcd3: {hosts: "%[2]s", use_proxies: true}
+etcd3: {hosts: "%[2]s", use_proxies: true%[7]s}
 restapi: {listen: "%[3]s", connect_address: "%[3]s"}
 postgresql:
   listen: "%[4]s"
@@ -85,8 +86,13 @@ func startPatroni(m *matrixRun, c *cell) error {
 	postgres, _ := installPostgres() // it has succeeded before
 	data, address, scope := filepath.Join(m.dir, scratchDir, c.name), m.cluster.NewProxyAddress(), "/service/"+c.name
 	c.keys = map[asset]string{assetLease: scope + "/members/", assetLock: scope + "/leader"}
+	security := ""
+	if m.fault.secure {
+		security = os.Expand(", protocol: https, cacert: $cacert, cert: $cert, key: $key, username: $user, password: $password",
+			func(name string) string { return m.credentials()[name] })
+	}
 	configuration := fmt.Appendf(nil, patroniConfiguration,
-		c.name, strings.Join(c.endpoints, ","), m.cluster.NewProxyAddress(), address, postgres.bin, data)
+		c.name, strings.Join(c.endpoints, ","), m.cluster.NewProxyAddress(), address, postgres.bin, data, security)
 	err := errors.Join(
 		os.CopyFS(data, os.DirFS(postgres.template)),
 		os.Chmod(data, 0o700),

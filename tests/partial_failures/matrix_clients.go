@@ -8,38 +8,54 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
 
 type matrixClient struct {
-	name    string
-	judge   string // the client whose results on etcd it must match; default: itself
-	lacks   []asset
-	install func() (dir string, err error)
-	start   func(*matrixRun, *cell) error // sets cell.call, and begins to acquire the assets
-	dir     string
+	name         string
+	judge        string // the client whose results on etcd it must match; default: itself
+	assets       []asset
+	runsIn       func(fault) bool               // default: in all faults
+	install      func() (dir string, err error) // optional
+	start        func(*matrixRun, *cell) error  // sets the cell's functions, and begins to acquire the assets
+	releaseDelay time.Duration                  // from the end of the fault until the lock for which it waits is released
+	dir          string
 }
 
-var noQueue = []asset{assetQueue}
+var (
+	withoutQueue = []asset{assetLease, assetLock, assetWatch, assetIdleWatch, assetCalls, assetLongCall, assetRecovery}
+	withQueue    = append(slices.Clone(withoutQueue), assetQueue)
+)
+
+// The crowd runs whichever clients are selected.
+var crowd = &matrixClient{name: "crowd", assets: []asset{assetLists, assetSnapshot}, start: startCrowd}
 
 var matrixClients = []*matrixClient{
-	{name: "go", install: func() (string, error) { return "", nil }, start: startGoClient},
-	{name: "etcdctl", install: installEtcd, start: startEtcdctl},
-	{name: "quoratectl", judge: "etcdctl", install: findQuoratectl, start: startEtcdctl},
+	{name: "go", assets: withQueue, start: startGoClient},
+	{name: "go-leases", assets: []asset{assetLease}, start: startGoLeases, runsIn: func(f fault) bool { return f.hitsLeader }},
+	{
+		name: "go-lock-retry", assets: []asset{assetQueue}, start: startGoLockRetry, releaseDelay: 8 * time.Second,
+		runsIn: func(f fault) bool { return strings.HasPrefix(f.name, cutOne.name) },
+	},
+	{name: "etcdctl", assets: withQueue, install: installEtcd, start: startEtcdctl},
+	{name: "quoratectl", judge: "etcdctl", assets: withQueue, install: findQuoratectl, start: startEtcdctl},
 	patroni("3.0"),
 	patroni("4.1"),
-	python("etcd3"),
-	python("etcd3gw"),
-	{name: "node", lacks: noQueue, install: installer("node"), start: driver("node", "matrix.js")},
-	{name: "jetcd", install: installer("java"), start: driver(
+	python("etcd3", nil),
+	python("etcd3gw", func(f fault) bool { return !f.secure }), // it cannot log in
+	{name: "node", assets: withoutQueue, install: installer("node"), start: driver("node", "matrix.js")},
+	{name: "jetcd", assets: withQueue, install: installer("java"), start: driver(
 		"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xverify:none",
 		"-cp", "classes:packages/*", "Matrix")},
+	crowd,
 }
 
-func python(library string) *matrixClient {
+func python(library string, runsIn func(fault) bool) *matrixClient {
 	start := driver("python3", "matrix.py", library)
-	return &matrixClient{name: "python-" + library, lacks: noQueue, install: installer("python-etcd3"), start: start}
+	return &matrixClient{name: "python-" + library, assets: withoutQueue, runsIn: runsIn, install: installer("python-etcd3"), start: start}
 }
 
 // runScript runs a script of the repository, and returns the last line of its output.
@@ -120,12 +136,17 @@ func driver(words ...string) func(*matrixRun, *cell) error {
 	return func(m *matrixRun, c *cell) error {
 		cmd := m.command(c, words...)
 		cmd.Env = append(cmd.Env, "NAME="+c.name, "ENDPOINTS="+strings.Join(c.endpoints, ","),
-			fmt.Sprint("TTL=", matrixTTL.Seconds()), fmt.Sprint("TIMEOUT=", callTimeout.Seconds()))
+			fmt.Sprint("TTL=", matrixTTL.Seconds()), fmt.Sprint("TIMEOUT=", callTimeout.Seconds()),
+			fmt.Sprint("LONG_TIMEOUT=", longTimeout.Seconds()))
+		for name, value := range m.credentials() {
+			cmd.Env = append(cmd.Env, "CLIENT_"+strings.ToUpper(name)+"="+value)
+		}
 		input, err := cmd.StdinPipe()
 		if err != nil {
 			return err
 		}
 		c.call = func() { fmt.Fprintln(input, "call") }
+		c.longCall = func() { fmt.Fprintln(input, "long-call") }
 		return m.follow(c, cmd, c.onDriverLine, assets...)
 	}
 }
@@ -136,6 +157,18 @@ func (c *cell) onDriverLine(line string) {
 		c.endCall(nil)
 	case "failed":
 		c.endCall(errors.New(rest))
+	case "long-ok":
+		c.end(assetLongCall, nil)
+	case "long-failed":
+		c.end(assetLongCall, errors.New(rest))
+	case "lease-ended":
+		c.lose(assetLease, rest)
+	case "lock-ended":
+		c.lose(assetLock, rest)
+	case "idle-event":
+		c.onIdleEvent(rest)
+	case "idle-ended":
+		c.lose(assetIdleWatch, rest)
 	case "event":
 		c.onEvent(rest)
 	case "watch-ended":

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"quorate.dev/tests/partial_failures/cluster"
@@ -11,9 +13,10 @@ import (
 const (
 	matrixTTL   = 20 * time.Second // clients renew after a third of it
 	callTimeout = 15 * time.Second
+	longTimeout = 2 * time.Minute
 )
 
-// A fault is one run of the client matrix. It hits the target: a follower, which all clients use.
+// A fault is one run of the client matrix. It hits the target, the member that all clients use.
 type fault struct {
 	name        string
 	description string
@@ -21,6 +24,8 @@ type fault struct {
 	disk        cluster.DiskKind
 	relays      bool
 	hitsAll     bool
+	hitsLeader  bool // the target is the leader, and otherwise a follower
+	secure      bool
 	largeLists  bool // the store has 25 MB, and the clients list 500 kB
 	long        bool // the clients call half as often
 }
@@ -30,7 +35,17 @@ var faults = []fault{
 	stall(3 * time.Second),
 	stall(6 * time.Second),
 	stall(30 * time.Second),
-	{name: "cut-one", description: "the member is cut off from its peers for 30 s", inject: cutTarget, relays: true, long: true},
+	{
+		name:        "stall-compacted",
+		description: "the member's syncs hang for 10 s, and the others compact at their current revision every second",
+		inject:      stallBesideCompactions, disk: cluster.DelayedDisk,
+	},
+	{
+		name:        "leader-stall",
+		description: "the member is the leader, and its syncs hang for 30 s",
+		inject:      stall(30 * time.Second).inject, disk: cluster.DelayedDisk, hitsLeader: true, long: true,
+	},
+	cutOne,
 	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, relays: true, long: true, hitsAll: true},
 	{name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget},
 	{
@@ -44,6 +59,17 @@ var faults = []fault{
 		inject:      pauseClient, largeLists: true, long: true,
 	},
 	{name: "large-event", description: "all clients and 2,000 other watchers get an event of 100 kB", inject: sendLargeEvent},
+	secured(stall(6 * time.Second)),
+	secured(cutOne),
+}
+
+// A member that refused every attempt would use up the Go client's 100 retries in about 35 s.
+var cutOne = fault{
+	name: "cut-one", description: "the member is cut off from its peers for 45 s", inject: cutTarget, relays: true, long: true,
+}
+
+func (f fault) selectClients(clients []*matrixClient) []*matrixClient {
+	return slices.DeleteFunc(slices.Clone(clients), func(c *matrixClient) bool { return c.runsIn != nil && !c.runsIn(f) })
 }
 
 func stall(length time.Duration) fault {
@@ -57,6 +83,16 @@ func stall(length time.Duration) fault {
 			return m.wait(length)
 		},
 	}
+}
+
+// No watch of the target could be resumed elsewhere.
+func stallBesideCompactions(m *matrixRun) error {
+	m.greedy.repeat(time.Second, func(ctx context.Context) {
+		if current, err := m.admin.Get(ctx, watchedKey); err == nil {
+			_ = m.compact(ctx, current.Header.Revision) // the next attempt follows in a second
+		}
+	})
+	return stall(10 * time.Second).inject(m)
 }
 
 func (m *matrixRun) wait(length time.Duration) error {
@@ -73,7 +109,7 @@ func (m *matrixRun) isolate(member *cluster.Member) {
 
 func cutTarget(m *matrixRun) error {
 	m.isolate(m.target)
-	return m.wait(30 * time.Second)
+	return m.wait(45 * time.Second)
 }
 
 // No lease expires without a leader, but clients give up by their own clocks: Go after one TTL, and Node.js after two.

@@ -27,7 +27,7 @@ func (m *matrixRun) judgeCells(revision int64, term uint64) error {
 	if err != nil {
 		return err
 	}
-	m.result = &matrixResult{Cells: map[string]losses{}, Election: after.Header.RaftTerm != term && !m.fault.hitsAll}
+	m.result = &matrixResult{Cells: map[string]losses{}, Election: after.Header.RaftTerm != term && !m.fault.hitsAll && !m.fault.hitsLeader}
 	for _, c := range m.cells {
 		m.result.Cells[c.name] = c.losses()
 	}
@@ -36,24 +36,29 @@ func (m *matrixRun) judgeCells(revision int64, term uint64) error {
 
 // judgeCell waits until each asset is lost, or has been seen to work after the fault.
 func (m *matrixRun) judgeCell(c *cell, revision int64) error {
-	if err := m.do(clientv3.OpDelete(c.queueHolder())); err != nil {
+	sleep(m.ctx, c.client.releaseDelay)
+	if err := errors.Join(m.do(clientv3.OpDelete(c.queueHolder())), m.do(clientv3.OpPut(c.idleKey(), idleAfter))); err != nil {
 		return err
 	}
 	c.streak.Store(0)
 	firstEvent := m.lastEvent.Load()
 	undecided := map[asset]func() bool{
-		assetLease:    m.newRenewalCheck(c, assetLease, revision),
-		assetLock:     m.newRenewalCheck(c, assetLock, revision),
-		assetQueue:    c.acquired.Load,
-		assetWatch:    func() bool { return c.lastEvent.Load() > firstEvent+1 },
-		assetRecovery: c.pollCalls,
+		assetLease:     m.newRenewalCheck(c, assetLease, revision),
+		assetLock:      m.newRenewalCheck(c, assetLock, revision),
+		assetQueue:     c.acquired.Load,
+		assetWatch:     func() bool { return c.lastEvent.Load() > firstEvent+1 },
+		assetIdleWatch: c.idleAfter.Load,
+		assetRecovery:  c.pollCalls,
+	}
+	for _, a := range []asset{assetLongCall, assetLists, assetSnapshot} {
+		undecided[a] = func() bool { return c.hasEnded(a) }
 	}
 	for len(undecided) > 0 {
 		if err := m.wait(time.Second); err != nil {
 			return err
 		}
 		for a, works := range undecided {
-			if _, lost := c.losses()[a]; lost || !c.has(a) || works() {
+			if c.hasLost(a) || !c.has(a) || works() {
 				delete(undecided, a)
 			} else if m.lastEvent.Load() > firstEvent+patienceEvents {
 				c.lose(a, "no sign of life for 25 s after the fault")
@@ -73,7 +78,9 @@ func (m *matrixRun) newRenewalCheck(c *cell, a asset, revision int64) func() boo
 			return false
 		}
 		if keys.Count == 0 || keys.Kvs[0].CreateRevision > revision {
-			c.lose(a, "its key was deleted")
+			if !c.hasLost(a) { // the client may have reported it meanwhile
+				c.lose(a, "its key was deleted")
+			}
 			return false
 		}
 		lease, err := m.admin.TimeToLive(m.ctx, clientv3.LeaseID(keys.Kvs[0].Lease))

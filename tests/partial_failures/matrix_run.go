@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -17,9 +16,6 @@ import (
 
 	"quorate.dev/tests/partial_failures/cluster"
 )
-
-// The values of this key count from 1.
-const watchedKey = "/watched"
 
 // A matrixRun has all clients on all routes, during one fault of one server.
 type matrixRun struct {
@@ -43,16 +39,24 @@ type matrixRun struct {
 func (m *matrixRun) asScenario() scenario {
 	s := scenario{name: m.fault.name, members: 3, relays: m.fault.relays, measure: []step{m.measure}}
 	s.disk = cmp.Or(m.fault.disk, cluster.SmallDisk) // tmpfs has no stalls of its own
-	s.prepare = []step{fillWith(pagePrefix, 10, 100, 10)}
+	page := []step{fillWith(pagePrefix, 10, 100, 10)}
 	if m.fault.largeLists {
-		s.prepare = []step{fill(pagePrefix, pageBytes), fill(listPrefix, 25*MB)}
+		page = []step{fill(pagePrefix, pageBytes), fill(listPrefix, 25*MB)}
+	}
+	s.prepare = append(page, fillWith(crowdPrefix, crowdKeys, crowdValueBytes, 10))
+	if m.fault.secure {
+		s.prepare = append(s.prepare, enableAuthentication)
 	}
 	return s
 }
 
 func (m *matrixRun) measure(r *run) (err error) {
 	m.run = r
-	if m.target, err = r.findMember(follower); err != nil {
+	wanted := follower
+	if m.fault.hitsLeader {
+		wanted = leader
+	}
+	if m.target, err = r.findMember(wanted); err != nil {
 		return err
 	}
 	m.others = slices.DeleteFunc(slices.Clone(r.cluster.Members), func(o *cluster.Member) bool { return o == m.target })
@@ -64,7 +68,7 @@ func (m *matrixRun) measure(r *run) (err error) {
 	if err := m.startCells(); err != nil {
 		return err
 	}
-	before, err := m.awaitTargetFollows()
+	before, err := m.prepareFault()
 	if err != nil {
 		return err
 	}
@@ -72,17 +76,6 @@ func (m *matrixRun) measure(r *run) (err error) {
 		return err
 	}
 	return m.judgeCells(before.Revision, before.RaftTerm)
-}
-
-// writeEvent writes each number exactly once, even if a transaction that timed out is applied later.
-func (m *matrixRun) writeEvent(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	last := m.lastEvent.Load()
-	put := clientv3.OpPut(watchedKey, fmt.Sprint(last+1)+strings.Repeat(" ", int(m.nextPadding.Swap(0))))
-	if _, err := m.admin.Txn(ctx).If(clientv3.Compare(clientv3.Version(watchedKey), "=", last)).Then(put).Commit(); err == nil {
-		m.lastEvent.Add(1)
-	}
 }
 
 func (m *matrixRun) startCells() error {
@@ -97,6 +90,7 @@ func (m *matrixRun) startCells() error {
 			m.closers = append(m.closers, log)
 			m.cells = append(m.cells, &cell{
 				client: client, route: way, name: name, endpoints: m.endpointsFor(way), log: log, lost: losses{},
+				open: map[asset]int{},
 				keys: map[asset]string{assetLease: "/leases/" + name, assetLock: "/locks/" + name},
 			})
 		}
@@ -142,7 +136,7 @@ func (m *matrixRun) startCell(c *cell) error {
 	if len(c.endpoints) > 1 { // gRPC's backoff has grown while they were closed
 		sleep(m.ctx, min(3*time.Second+time.Since(begin), 8*time.Second))
 	}
-	for !c.pollCalls() {
+	for c.has(assetCalls) && !c.pollCalls() {
 		if m.wait(250*time.Millisecond) != nil {
 			return fmt.Errorf("its calls fail before the fault: %v", c.losses())
 		}
@@ -156,7 +150,10 @@ func (m *matrixRun) launch(c *cell) error {
 		return err
 	}
 	for err := m.checkStarted(c); err != nil; err = m.checkStarted(c) {
-		if m.wait(time.Second) != nil || len(c.losses()) > 0 {
+		if c.has(assetIdleWatch) && !c.idleBefore.Load() {
+			err = errors.Join(err, m.do(clientv3.OpPut(c.idleKey(), idleBefore)))
+		}
+		if m.wait(500*time.Millisecond) != nil || len(c.losses()) > 0 {
 			return fmt.Errorf("did not start: %w; %v", err, c.losses())
 		}
 	}
@@ -167,7 +164,15 @@ func (m *matrixRun) checkStarted(c *cell) error {
 	if c.has(assetWatch) && c.lastEvent.Load() == 0 {
 		return errors.New("its watch has no event")
 	}
-	counts := map[string]int64{c.keys[assetLease]: 1, c.keys[assetLock]: 1}
+	if c.has(assetIdleWatch) && !c.idleBefore.Load() {
+		return errors.New("its idle watch has no event")
+	}
+	counts := map[string]int64{}
+	for a, prefix := range c.keys {
+		if c.has(a) {
+			counts[prefix] = 1
+		}
+	}
 	if c.has(assetQueue) {
 		counts[c.queue()] = 2
 	}
@@ -179,23 +184,40 @@ func (m *matrixRun) checkStarted(c *cell) error {
 	return nil
 }
 
-// awaitTargetFollows undoes an election that the start of the clients may have caused on a busy machine.
-func (m *matrixRun) awaitTargetFollows() (header *pb.ResponseHeader, err error) {
-	client := m.newClient(greedyHost, m.target)
-	err = retry(m.ctx, func(ctx context.Context) error {
-		other, err := m.admin.Get(ctx, watchedKey)
-		if err != nil {
+// restoreTargetRole undoes an election that the start of the clients may have caused on a busy machine.
+func (m *matrixRun) restoreTargetRole() error {
+	successor := m.others[0]
+	if m.fault.hitsLeader {
+		successor = m.target
+	}
+	return retry(m.ctx, func(ctx context.Context) error {
+		current, err := m.findMember(leader)
+		if err != nil || (current == m.target) == m.fault.hitsLeader {
 			return err
 		}
-		header = other.Header
-		status, err := client.Status(ctx, m.target.ClientURL)
-		if err != nil || status.Leader != status.Header.MemberId {
-			return err
+		status, err := m.admin.Status(ctx, successor.ClientURL)
+		if err == nil {
+			_, err = m.newClient(greedyHost, current).MoveLeader(ctx, status.Header.MemberId)
 		}
-		_, err = client.MoveLeader(ctx, header.MemberId)
-		return errors.Join(errors.New("the target is the leader"), err)
+		return errors.Join(errors.New("the target has the wrong role"), err)
 	})
-	return header, err
+}
+
+// prepareFault returns the revision and the term from before the fault.
+func (m *matrixRun) prepareFault() (*pb.ResponseHeader, error) {
+	if err := errors.Join(m.startCompactions(), m.restoreTargetRole()); err != nil {
+		return nil, err
+	}
+	before, err := m.getPrefix(m.admin, watchedKey)
+	if err != nil {
+		return nil, err
+	}
+	return before.Header, m.forEachCell(func(c *cell) error {
+		if c.beforeFault == nil {
+			return nil
+		}
+		return c.beforeFault()
+	})
 }
 
 // injectFault begins calls at fixed times of the fault, whether or not the earlier ones have ended. The first begins
@@ -222,6 +244,12 @@ func (m *matrixRun) injectFault() error {
 			for _, c := range m.cells {
 				c.beginCall()
 			}
+		}
+	})
+	m.greedy.Go(func() { // between the first two calls
+		sleep(m.greedy.ctx, 1800*time.Millisecond)
+		for _, c := range m.cells {
+			c.beginLongCalls()
 		}
 	})
 	defer m.greedy.stop()

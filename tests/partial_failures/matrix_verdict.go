@@ -3,30 +3,16 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 )
-
-// An exception allows a loss that the client does not have on etcd. docs/internals/client-matrix.md lists each.
-type exception struct {
-	fault, cell string // patterns
-	assets      []asset
-	reason      string
-}
-
-var exceptions = []exception{
-	{"cut-one", "node-all", []asset{assetLease, assetLock},
-		"after a renewal times out, the library picks a random endpoint, which can be the same; this also happens on etcd"},
-	{"cut-one", "*ctl-all", []asset{assetCalls},
-		"a put times out if the client happens to send it to the member that is cut off; this also happens on etcd"},
-}
 
 // A comparison has the results of one fault.
 type comparison struct {
 	fault         fault
 	clients       []*matrixClient
 	etcd, quorate *matrixResult
+	releases      []release
 }
 
 func (c comparison) losses(client *matrixClient, way route) (quorate, etcd losses) {
@@ -42,21 +28,28 @@ func (l losses) without(other losses) []asset {
 	})
 }
 
-func (c comparison) findException(cell string, a asset) (reason string, found bool) {
-	if a == assetCalls && c.quorate.Election && *allowElections {
-		return "an election fails the calls in flight", true
+// keptBy names the control that has kept the asset: etcd, or else the newest such release. It is empty if none has.
+func (c comparison) keptBy(client *matrixClient, way route, a asset) string {
+	if _, etcd := c.losses(client, way); len(etcd[a]) == 0 {
+		return "etcd"
 	}
-	for _, e := range exceptions {
-		faultMatches, _ := path.Match(e.fault, c.fault.name)
-		cellMatches, _ := path.Match(e.cell, cell)
-		if faultMatches && cellMatches && slices.Contains(e.assets, a) {
-			return e.reason, true
+	for _, r := range slices.Backward(c.releases) {
+		if r.kept(position{cellName(client.name, way), c.fault.name}, a) {
+			return r.version
 		}
 	}
-	return "", false
+	return ""
 }
 
-// check prints what only Quorate has lost. Without a fault, etcd excuses nothing: that is the control of the clients.
+func (c comparison) excuse(cell string, a asset) (reason string, found bool) {
+	if (a == assetCalls || a == assetLongCall) && c.quorate.Election && *allowElections {
+		return "an election fails the calls in flight", true
+	}
+	return findException(c.fault.name, cell, a, c.quorate.Cells[cell][a])
+}
+
+// check prints what a control has kept and Quorate has lost. Without a fault, etcd excuses nothing: that is the control
+// of the clients.
 func (c comparison) check() error {
 	worse := map[string]bool{}
 	for _, client := range c.clients {
@@ -66,11 +59,15 @@ func (c comparison) check() error {
 			if c.fault.name == "none" && len(etcd) > 0 {
 				return fmt.Errorf("%s has losses on etcd without a fault: %v", name, etcd)
 			}
-			for _, a := range quorate.without(etcd) {
-				if reason, found := c.findException(name, a); found {
+			for _, a := range quorate.without(nil) {
+				control := c.keptBy(client, way, a)
+				if control == "" {
+					continue
+				}
+				if reason, found := c.excuse(name, a); found {
 					fmt.Printf("    exception: %s lost its %s: %s\n", name, a, reason)
 				} else {
-					fmt.Printf("    worse: %s lost its %s: %s\n", name, a, quorate[a])
+					fmt.Printf("    worse than %s: %s lost its %s: %s\n", control, name, a, describe(quorate[a]))
 					worse[name] = true
 				}
 			}
@@ -80,13 +77,21 @@ func (c comparison) check() error {
 		fmt.Printf("    an election took place: on etcd %t, on Quorate %t\n", c.etcd.Election, c.quorate.Election)
 	}
 	if len(worse) > 0 {
-		return fmt.Errorf("%s: Quorate is worse than etcd in %d cells", c.fault.name, len(worse))
+		return fmt.Errorf("%s: Quorate is worse than etcd or a release in %d cells", c.fault.name, len(worse))
 	}
 	return nil
 }
 
+func describe(evidence []string) string {
+	if len(evidence) == 1 {
+		return evidence[0]
+	}
+	return fmt.Sprintf("%d times, first: %s", len(evidence), evidence[0])
+}
+
 var assetLetters = map[asset]string{
-	assetLease: "L", assetLock: "K", assetQueue: "Q", assetWatch: "W", assetCalls: "C", assetRecovery: "R",
+	assetLease: "L", assetLock: "K", assetQueue: "Q", assetWatch: "W", assetIdleWatch: "I", assetCalls: "C",
+	assetLongCall: "D", assetRecovery: "R", assetLists: "P", assetSnapshot: "S",
 }
 
 func (l losses) letters() (text string) {
@@ -125,13 +130,21 @@ func printMatrix(clients []*matrixClient, comparisons []comparison) {
 	if len(columns) == 0 {
 		return
 	}
-	fmt.Print("\nLost on Quorate / on etcd: L lease, K lock, Q queue, W watch, C calls, R recovery.\n\n")
+	fmt.Print("\nLost on Quorate / on etcd: L lease, K lock, Q queue, W watch, I idle watch, C calls, " +
+		"D long call, R recovery, P slow lists, S slow snapshot.\n\n")
 	fmt.Printf("%s\n|%s\n", header, strings.Repeat("---|", len(columns)+2))
 	worse, better := 0, 0
 	for _, client := range clients {
+		if !slices.ContainsFunc(columns, func(c comparison) bool { return slices.Contains(c.clients, client) }) {
+			continue
+		}
 		for _, way := range routes {
 			fmt.Printf("| %s | %s |", client.name, way)
 			for _, c := range columns {
+				if !slices.Contains(c.clients, client) {
+					fmt.Print(" |")
+					continue
+				}
 				quorate, etcd := c.losses(client, way)
 				text := quorate.letters() + " / " + etcd.letters()
 				if len(quorate.without(etcd)) > 0 {
@@ -145,5 +158,9 @@ func printMatrix(clients []*matrixClient, comparisons []comparison) {
 			fmt.Println()
 		}
 	}
-	fmt.Printf("\nOf %d cells, Quorate is worse in %d and better in %d.\n", len(comparisons)*len(clients)*len(routes), worse, better)
+	cells := 0
+	for _, c := range comparisons {
+		cells += len(c.clients) * len(routes)
+	}
+	fmt.Printf("\nOf %d cells, Quorate is worse than etcd in %d and better in %d.\n", cells, worse, better)
 }

@@ -63,7 +63,7 @@ func runScenario(interrupt context.Context, s scenario, options cluster.Options)
 	options.FaultyLinks = s.relays
 	options.Disk = s.disk
 	options.QuotaBytes = cmp.Or(s.quotaBytes, 8<<30)
-	options.TLS = *useTLS
+	options.TLS = options.TLS || *useTLS
 	options.Environment = []string{"QUORATE_NETWORK_THREADS=4"} // as on a large node; etcd ignores it
 	options.OnExit = func(err error) {
 		r.failures.add("%v", err)

@@ -13,21 +13,30 @@ import time
 LIBRARY = importlib.import_module(sys.argv[1])
 NAME, TTL = os.environ["NAME"], int(os.environ["TTL"])
 RENEWAL_PAUSE_SECONDS, RENEWAL_TIMEOUT_SECONDS = 2, 4
+SETTINGS = {"CACERT": "ca_cert", "CERT": "cert_cert", "KEY": "cert_key", "USER": "user", "PASSWORD": "password"}
+CREDENTIALS = {SETTINGS[name]: os.environ[f"CLIENT_{name}"] for name in SETTINGS if f"CLIENT_{name}" in os.environ}
 
 
 class Endpoints:
     def __init__(self, timeout):
-        addresses = [address.split(":") for address in os.environ["ENDPOINTS"].split(",")]
-        self.clients = [LIBRARY.client(host, int(port), timeout=timeout) for host, port in addresses]
-        self.index = 0
+        self.addresses = [address.split(":") for address in os.environ["ENDPOINTS"].split(",")]
+        self.timeout, self.clients, self.index = timeout, {}, 0
+        self.client(0)
+
+    def client(self, index):
+        """With a password, a new client logs in at once. So it is not made before it is needed."""
+        if index not in self.clients:
+            host, port = self.addresses[index]
+            self.clients[index] = LIBRARY.client(host, int(port), timeout=self.timeout, **CREDENTIALS)
+        return self.clients[index]
 
     @contextlib.contextmanager
     def use(self):
         index = self.index
         try:
-            yield self.clients[index]
+            yield self.client(index)
         except Exception:
-            self.index = (index + 1) % len(self.clients)
+            self.index = (index + 1) % len(self.addresses)
             raise
 
 
@@ -48,13 +57,13 @@ def keep_alive(lease):
         time.sleep(RENEWAL_PAUSE_SECONDS)
 
 
-def watch(client):
+def watch(client, key, on_event, on_end):
     try:
-        for event in client.watch("/watched")[0]:
+        for event in client.watch(key)[0]:
             value = event["kv"]["value"] if isinstance(event, dict) else event.value
-            report(f"event {value.decode()}")
+            report(f"{on_event} {value.decode()}")
     except Exception as error:  # noqa: BLE001 - every error is a result
-        report(f"watch-ended {error!r}")
+        report(f"{on_end} {error!r}")
 
 
 def call(endpoints):
@@ -67,18 +76,33 @@ def call(endpoints):
         report(f"failed {error!r} {getattr(error, 'detail_text', '')}")
 
 
+def long_call(endpoints):
+    try:
+        with endpoints.use() as client:
+            list(client.get_prefix("/page/"))
+        report("long-ok")
+    except Exception as error:  # noqa: BLE001 - every error is a result
+        report(f"long-failed {error!r} {getattr(error, 'detail_text', '')}")
+
+
 def main():
     endpoints = Endpoints(int(os.environ["TIMEOUT"]))
-    client = endpoints.clients[0]
+    client = endpoints.client(0)
     lease = client.lease(TTL)
     start(keep_alive, lease)
     client.put(f"/leases/{NAME}", "", lease=lease)
     lock = client.lock(NAME, ttl=TTL)
     lock.acquire()
     start(keep_alive, lock.lease)
-    start(watch, client)
-    for _ in sys.stdin:
-        start(call, endpoints)
+    patient = Endpoints(int(os.environ["LONG_TIMEOUT"]))
+    patient.client(0).get("/watched")  # opens its connection
+    start(watch, client, "/watched", "event", "watch-ended")
+    start(watch, client, f"/idle/{NAME}", "idle-event", "idle-ended")
+    for line in sys.stdin:
+        if line.strip() == "long-call":
+            start(long_call, patient)
+        else:
+            start(call, endpoints)
 
 
 main()

@@ -10,23 +10,26 @@ import (
 	"strings"
 )
 
-// makeCertificates creates a CA, and one certificate for all members and clients. It returns the clients' settings.
+// makeCertificates creates a CA, the certificate "member" for all members and most clients, and the certificate
+// "client", which has no common name. It returns the clients' settings.
 func makeCertificates(dir string) (*tls.Config, error) {
-	if err := issue(dir, "ca"); err != nil {
+	if err := issue(dir, "ca", "/CN=ca"); err != nil {
 		return nil, err
 	}
 	// Members check a peer's source address, which is 127.0.0.1, against its certificate.
-	err := issue(dir, "member", "-CA", "ca.crt", "-CAkey", "ca.key", "-extensions", "usr_cert",
-		"-addext", "subjectAltName=IP:127.0.0.1,IP:"+host.String())
-	if err != nil {
-		return nil, err
+	for name, subject := range map[string]string{"member": "/CN=member", "client": "/O=clients"} {
+		err := issue(dir, name, subject, "-CA", "ca.crt", "-CAkey", "ca.key", "-extensions", "usr_cert",
+			"-addext", "subjectAltName=IP:127.0.0.1,IP:"+host.String())
+		if err != nil {
+			return nil, err
+		}
 	}
-	return LoadCertificates(dir)
+	return LoadCertificates(dir, "member")
 }
 
 // LoadCertificates returns the clients' settings from the directory of a cluster.
-func LoadCertificates(dir string) (*tls.Config, error) {
-	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "member.crt"), filepath.Join(dir, "member.key"))
+func LoadCertificates(dir, name string) (*tls.Config, error) {
+	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, name+".crt"), filepath.Join(dir, name+".key"))
 	if err != nil {
 		return nil, err
 	}
@@ -39,9 +42,9 @@ func LoadCertificates(dir string) (*tls.Config, error) {
 	return &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{pair}}, nil
 }
 
-func issue(dir, name string, options ...string) error {
+func issue(dir, name, subject string, options ...string) error {
 	arguments := strings.Fields("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2")
-	arguments = append(arguments, "-subj", "/CN="+name, "-keyout", name+".key", "-out", name+".crt")
+	arguments = append(arguments, "-subj", subject, "-keyout", name+".key", "-out", name+".crt")
 	cmd := exec.Command("openssl", append(arguments, options...)...)
 	cmd.Dir = dir
 	if output, err := cmd.CombinedOutput(); err != nil {

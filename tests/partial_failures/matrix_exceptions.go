@@ -1,0 +1,37 @@
+package main
+
+import (
+	"path"
+	"regexp"
+	"slices"
+)
+
+// An exception allows one loss that happens by chance on both servers. docs/internals/client-matrix.md lists each.
+type exception struct {
+	fault, cell string // patterns
+	asset       asset
+	evidence    string // a regular expression
+	reason      string
+}
+
+const nodePickedTwice = "the lease ended after (?:[2-9]|[1-9][0-9]+) failed renewals"
+
+var exceptions = []exception{
+	{"cut-one*", "node-all", assetLease, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
+	{"cut-one*", "node-all", assetLock, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
+	{"cut-one*", "*ctl-all", assetCalls, "^put: .*timed out", "the client happened to send it to the member that is cut off"},
+}
+
+// findException excuses nothing if the asset was lost more than once, or in another way.
+func findException(fault, cell string, a asset, evidence []string) (reason string, found bool) {
+	i := slices.IndexFunc(exceptions, func(e exception) bool {
+		faultMatches, _ := path.Match(e.fault, fault)
+		cellMatches, _ := path.Match(e.cell, cell)
+		return faultMatches && cellMatches && e.asset == a && len(evidence) == 1 &&
+			regexp.MustCompile(e.evidence).MatchString(evidence[0])
+	})
+	if i < 0 {
+		return "", false
+	}
+	return exceptions[i].reason, true
+}

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+const timedOut = "put: exit status 1: Error: etcdserver: request timed out"
+
+// passes judges one cell of cut-one. Nothing is lost in the other cells.
+func passes(t *testing.T, client string, quorate, etcd losses, record string) bool {
+	clients, err := selectByName(matrixClients, []string{client}, clientName)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := parseRelease("0.5", "cell cut-one\n"+record)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result := func(lost losses) *matrixResult {
+		return &matrixResult{Cells: map[string]losses{cellName(client, allEndpoints): lost}}
+	}
+	return comparison{cutOne, clients, result(etcd), result(quorate), []release{r}}.check() == nil
+}
+
+func TestALossFailsIfEtcdOrAReleaseHasKeptTheAsset(t *testing.T) {
+	lease := losses{assetLease: {"the session ended"}}
+	for _, c := range []struct {
+		etcd   losses
+		record string
+		passes bool
+	}{
+		{nil, "go-all LC", false},
+		{lease, "go-all LC", true},
+		{lease, "go-all C", false},
+		{lease, "go-all -", false},
+		{lease, "go-all .", true},
+		{lease, "go-one -", true},
+	} {
+		if passes(t, "go", lease, c.etcd, c.record) != c.passes {
+			t.Errorf("wrong verdict for %+v", c)
+		}
+	}
+}
+
+func TestAnExceptionExcusesOnlyTheLossThatItNames(t *testing.T) {
+	if !passes(t, "etcdctl", losses{assetCalls: {timedOut}}, nil, "") {
+		t.Error("one put that timed out is not excused")
+	}
+	for _, lost := range []losses{
+		{assetCalls: {timedOut, timedOut}},
+		{assetCalls: {"get: exit status 1: Error: etcdserver: request timed out"}},
+		{assetCalls: {"put: exit status 1: Error: etcdserver: no leader"}},
+		{assetCalls: {timedOut}, assetLongCall: {timedOut}},
+	} {
+		if passes(t, "etcdctl", lost, nil, "") {
+			t.Errorf("%v is excused", lost)
+		}
+	}
+}
+
+func TestTheRecordsOfReleasesNameOnlyCellsOfTheMatrix(t *testing.T) {
+	dir, _ := os.Getwd()
+	t.Setenv("QUORATE_ROOT", filepath.Join(dir, "../.."))
+	if _, err := loadReleases(); err != nil {
+		t.Error(err)
+	}
+	if _, err := parseRelease("0.5", "cell none\ngo-leases-all -"); err == nil {
+		t.Error("a client that does not run in that fault is accepted")
+	}
+}
