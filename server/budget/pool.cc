@@ -19,12 +19,13 @@ bool IsAtLeastHalfOfAverage(std::size_t part, std::size_t total, std::size_t par
 class Pool::Grant final : public Reservation {
  public:
   Grant(std::shared_ptr<Pool> pool, Client client, std::size_t bytes, std::size_t occupied,
-        bool charged)
+        bool charged, std::optional<SharedId> shared_id)
       : pool_(std::move(pool)),
         client_(client),
         bytes_(bytes),
         occupied_(occupied),
-        charged_(charged) {}
+        charged_(charged),
+        shared_id_(shared_id) {}
   ~Grant() override { pool_->Release(*this); }
   Grant(const Grant&) = delete;
   Grant& operator=(const Grant&) = delete;
@@ -42,11 +43,23 @@ class Pool::Grant final : public Reservation {
   const std::size_t bytes_;
   const std::size_t occupied_;
   const bool charged_;
+  const std::optional<SharedId> shared_id_;
 };
 
 std::size_t Pool::Account::HeldBy(std::uint64_t connection) const {
   const auto found = held_by_connection.find(connection);
   return found == held_by_connection.end() ? 0 : found->second;
+}
+
+std::size_t Pool::Account::MostHeldByOne() const {
+  std::size_t most = 0;
+  for (const auto& [connection, bytes] : held_by_connection) most = std::max(most, bytes);
+  return most;
+}
+
+bool Pool::Shared::IsHeldBy(Flow flow) const {
+  const auto first = reservations.lower_bound({flow, 0});
+  return first != reservations.end() && first->first.first == flow;
 }
 
 std::size_t Pool::Occupies(std::size_t bytes) const {
@@ -63,17 +76,32 @@ Pool::Blocker Pool::FindBlocker(Client client, std::size_t bytes) const {
   const std::size_t own = account.HeldBy(client.connection);
   if (own > 0)
     return needed + account.held + own > capacity_ ? Blocker::kConnection : Blocker::kNone;
-  // One stalled connection never blocks its flow, whatever it holds.
-  const std::size_t shared =
-      account.held_by_connection.size() > 1 ? account.held : account.held / 2;
-  return needed + shared > capacity_ ? Blocker::kFlow : Blocker::kNone;
+  if (needed + account.held <= capacity_) return Blocker::kNone;
+  // What one stalled connection holds never blocks its flow, even if others share it.
+  const std::size_t weight = account.held - (account.MostHeldByOne() / 2);
+  return needed + weight > capacity_ ? Blocker::kFlow : Blocker::kNone;
 }
 
-ReservationPtr Pool::TryReserve(Client client, std::size_t bytes) {
+// Sharing takes no further memory. But it keeps the bytes for longer, so the usual shares apply.
+bool Pool::MayShare(Client client, const Shared& shared) const {
+  const auto found = accounts_.find(client.flow);
+  if (found == accounts_.end() || shared.reservations.contains({client.flow, client.connection}))
+    return true;
+  const Account& account = found->second;
+  return account.HeldBy(client.connection) <= capacity_ / 3 &&
+         (account.held <= capacity_ / 2 || shared.IsHeldBy(client.flow));
+}
+
+ReservationPtr Pool::TryReserve(Client client, std::size_t bytes,
+                                std::optional<SharedId> shared_id) {
   const MutexLock lock(mutex_);
-  if (exhausted_ || FindBlocker(client, bytes) != Blocker::kNone) return nullptr;
-  if (!accounts_[client.flow].waiters.empty()) return nullptr;
-  return Take(client, bytes);
+  if (shared_id && shared_.contains(*shared_id)) {
+    if (!MayShare(client, shared_.at(*shared_id))) return nullptr;
+  } else if (exhausted_ || FindBlocker(client, bytes) != Blocker::kNone ||
+             !accounts_[client.flow].waiters.empty()) {
+    return nullptr;
+  }
+  return Take(client, bytes, /*charged=*/false, shared_id);
 }
 
 void Pool::Reserve(Client client, std::size_t bytes, Granted granted, IsCancelled is_cancelled) {
@@ -90,9 +118,25 @@ void Pool::Reserve(Client client, std::size_t bytes, Granted granted, IsCancelle
   Dispatch();
 }
 
+ReservationPtr Pool::Shrink(const ReservationPtr& memory, std::size_t bytes,
+                            std::optional<SharedId> shared_id) {
+  const auto* grant = dynamic_cast<const Grant*>(memory.get());
+  CHECK(grant != nullptr && grant->pool_.get() == this);
+  if (bytes > grant->bytes_) return memory;
+  const MutexLock lock(mutex_);
+  return Take(grant->client_, bytes, /*charged=*/false, shared_id);
+}
+
 ReservationPtr Pool::Charge(Client client, std::size_t bytes) {
   const MutexLock lock(mutex_);
   return Take(client, bytes, /*charged=*/true);
+}
+
+ReservationPtr Pool::TryCharge(Client client, std::size_t bytes, std::size_t ceiling_bytes) {
+  const MutexLock lock(mutex_);
+  const bool fits = usage_.reserved_bytes == 0 || usage_.reserved_bytes + bytes <= ceiling_bytes;
+  const bool is_bystander = bytes <= capacity_ / 8 && !Crowds(client.flow);
+  return fits || is_bystander ? Take(client, bytes, /*charged=*/true) : nullptr;
 }
 
 // One flow stops below 11/8 of the capacity, so it takes several to shut out those that hold
@@ -118,31 +162,57 @@ bool Pool::IsCrowdedByConnection(Client client) const {
                                 account.held_by_connection.size());
 }
 
-ReservationPtr Pool::Take(Client client, std::size_t bytes, bool charged) {
-  auto grant = std::make_shared<Grant>(shared_from_this(), client, bytes, Occupies(bytes), charged);
+// REQUIRES: `grant` is not counted in shared_.
+Pool::Exclusive Pool::FindExclusive(const Grant& grant) const {
+  if (!grant.shared_id_) return {};
+  const Shared& shared = shared_.at(*grant.shared_id_);
+  return {!shared.reservations.contains({grant.client_.flow, grant.client_.connection}),
+          !shared.IsHeldBy(grant.client_.flow), shared.reservations.empty()};
+}
+
+ReservationPtr Pool::Take(Client client, std::size_t bytes, bool charged,
+                          std::optional<SharedId> shared_id) {
+  std::size_t occupied = Occupies(bytes);
+  if (shared_id)
+    occupied = shared_.try_emplace(*shared_id, Shared{occupied, {}}).first->second.occupied;
+  auto grant =
+      std::make_shared<Grant>(shared_from_this(), client, bytes, occupied, charged, shared_id);
+  const Exclusive exclusive = FindExclusive(*grant);
+  if (shared_id) ++shared_.at(*shared_id).reservations[{client.flow, client.connection}];
   Account& account = accounts_[client.flow];
-  account.held += grant->occupied_;
-  account.held_by_connection[client.connection] += grant->occupied_;
-  occupied_ += grant->occupied_;
-  if (grant->oversized()) ++oversized_;
-  usage_.reserved_bytes += bytes;
-  CHECK(charged || occupied_ <= capacity_);
+  if (exclusive.in_connection) account.held_by_connection[client.connection] += occupied;
+  if (exclusive.in_flow) account.held += occupied;
+  if (exclusive.in_pool) {
+    occupied_ += occupied;
+    if (grant->oversized()) ++oversized_;
+    usage_.reserved_bytes += bytes;
+  }
   return grant;
 }
 
 void Pool::Release(const Grant& grant) {
   {
     const MutexLock lock(mutex_);
-    Account& account = accounts_.at(grant.client_.flow);
-    std::size_t& own = account.held_by_connection.at(grant.client_.connection);
+    const Client client = grant.client_;
+    if (grant.shared_id_) {
+      auto& reservations = shared_.at(*grant.shared_id_).reservations;
+      if (--reservations.at({client.flow, client.connection}) > 0) return;
+      reservations.erase({client.flow, client.connection});
+    }
+    const Exclusive exclusive = FindExclusive(grant);
+    Account& account = accounts_.at(client.flow);
+    std::size_t& own = account.held_by_connection.at(client.connection);
     CHECK(own >= grant.occupied_);
     own -= grant.occupied_;
-    if (own == 0) account.held_by_connection.erase(grant.client_.connection);
-    account.held -= grant.occupied_;
-    if (account.held == 0 && account.waiters.empty()) accounts_.erase(grant.client_.flow);
-    occupied_ -= grant.occupied_;
-    if (grant.oversized()) --oversized_;
-    usage_.reserved_bytes -= grant.bytes_;
+    if (own == 0) account.held_by_connection.erase(client.connection);
+    if (exclusive.in_flow) account.held -= grant.occupied_;
+    if (account.held == 0 && account.waiters.empty()) accounts_.erase(client.flow);
+    if (exclusive.in_pool) {
+      occupied_ -= grant.occupied_;
+      if (grant.oversized()) --oversized_;
+      usage_.reserved_bytes -= grant.bytes_;
+      if (grant.shared_id_) shared_.erase(*grant.shared_id_);
+    }
     if (order_.empty()) return;
   }
   Dispatch();
@@ -204,6 +274,7 @@ Pool::Served Pool::Serve(Order::iterator turn, Client client, bool grants) {
   --usage_.waiting;
   if (grants) {
     served.memory = Take(client, served.waiter.bytes);
+    CHECK(occupied_ <= capacity_);
     virtual_time_ = std::max(virtual_time_, turn->first);
   }
   order_.erase(turn);

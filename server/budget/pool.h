@@ -11,6 +11,9 @@
 // A reservation of more than half of the pool is oversized. It occupies only that half, so that
 // others still pass, and only one such reservation is granted at a time.
 //
+// Reservations with the same SharedId stand for the same bytes. These count once for the pool, and
+// once for each flow and connection that still has such a reservation.
+//
 // Ownership: a reservation keeps its pool alive, and returns its bytes when it is destroyed.
 // Thread: any. Granted runs on the thread that reserves or releases, without the lock.
 #pragma once
@@ -23,6 +26,7 @@
 #include <memory>
 #include <optional>
 #include <unordered_map>
+#include <utility>
 
 #include "foundation/base/mutex.h"
 #include "server/budget/client.h"
@@ -37,6 +41,7 @@ class Reservation {
   virtual bool IsWanted(std::optional<std::uint64_t> ignored_connection) const = 0;
 };
 using ReservationPtr = std::shared_ptr<const Reservation>;
+using SharedId = std::uint64_t;
 
 class Pool : public std::enable_shared_from_this<Pool> {
  public:
@@ -51,13 +56,21 @@ class Pool : public std::enable_shared_from_this<Pool> {
   explicit Pool(std::size_t capacity) : capacity_(capacity) {}
 
   // Null if the request would have to wait.
-  ReservationPtr TryReserve(Client client, std::size_t bytes);
+  ReservationPtr TryReserve(Client client, std::size_t bytes,
+                            std::optional<SharedId> shared_id = std::nullopt);
   void Reserve(Client client, std::size_t bytes, Granted granted,
                IsCancelled is_cancelled = nullptr);
+  // Exchanges a reservation of this pool for one of fewer bytes, which may be shared. It never
+  // waits. If `bytes` is more, it returns the same reservation.
+  ReservationPtr Shrink(const ReservationPtr& memory, std::size_t bytes,
+                        std::optional<SharedId> shared_id);
 
   // Counts bytes that are already allocated, so it cannot wait or fail. The caller bounds them by
   // accepting no more work from those who crowd the pool.
   ReservationPtr Charge(Client client, std::size_t bytes);
+  // The same with a bound. Null if the pool would hold more than `ceiling_bytes`, unless it is
+  // empty, or these are few bytes of a flow that does not crowd it.
+  ReservationPtr TryCharge(Client client, std::size_t bytes, std::size_t ceiling_bytes);
   // Whether the pool is nearly full, and this flow or connection is among those that hold most.
   bool IsCrowdedByFlow(Flow flow) const;
   bool IsCrowdedByConnection(Client client) const;
@@ -84,6 +97,18 @@ class Pool : public std::enable_shared_from_this<Pool> {
     std::unordered_map<std::uint64_t, std::size_t> held_by_connection;
     RoundRobin<Waiter> waiters;  // by connection
     std::size_t HeldBy(std::uint64_t connection) const;
+    std::size_t MostHeldByOne() const;
+  };
+  struct Shared {
+    std::size_t occupied = 0;
+    std::map<std::pair<Flow, std::uint64_t>, std::size_t> reservations;  // by flow and connection
+    bool IsHeldBy(Flow flow) const;
+  };
+  // For whom a reservation is the only one of its bytes.
+  struct Exclusive {
+    bool in_connection = true;
+    bool in_flow = true;
+    bool in_pool = true;
   };
   struct Served {
     Waiter waiter;
@@ -98,8 +123,10 @@ class Pool : public std::enable_shared_from_this<Pool> {
   std::size_t Occupies(std::size_t bytes) const QUORATE_REQUIRES(mutex_);
   Blocker FindBlocker(Client client, std::size_t bytes) const QUORATE_REQUIRES(mutex_);
   bool Crowds(Flow flow) const QUORATE_REQUIRES(mutex_);
-  ReservationPtr Take(Client client, std::size_t bytes, bool charged = false)
-      QUORATE_REQUIRES(mutex_);
+  bool MayShare(Client client, const Shared& shared) const QUORATE_REQUIRES(mutex_);
+  Exclusive FindExclusive(const Grant& grant) const QUORATE_REQUIRES(mutex_);
+  ReservationPtr Take(Client client, std::size_t bytes, bool charged = false,
+                      std::optional<SharedId> shared_id = std::nullopt) QUORATE_REQUIRES(mutex_);
   void Release(const Grant& grant);
   bool IsWanted(const Grant& grant, std::optional<std::uint64_t> ignored) const;
   void Schedule(Flow flow) QUORATE_REQUIRES(mutex_);
@@ -114,6 +141,7 @@ class Pool : public std::enable_shared_from_this<Pool> {
   std::size_t oversized_ QUORATE_GUARDED_BY(mutex_) = 0;  // reservations
   Usage usage_ QUORATE_GUARDED_BY(mutex_);
   std::unordered_map<Flow, Account> accounts_ QUORATE_GUARDED_BY(mutex_);  // that hold or wait
+  std::unordered_map<SharedId, Shared> shared_ QUORATE_GUARDED_BY(mutex_);
   Order order_ QUORATE_GUARDED_BY(mutex_);
   std::uint64_t virtual_time_ QUORATE_GUARDED_BY(mutex_) = 0;
   std::size_t waiting_after_drop_ QUORATE_GUARDED_BY(mutex_) = 0;

@@ -16,10 +16,7 @@ constexpr auto kIncompleteStallMax = std::chrono::minutes(10);
 // resets the calls of those who do not read.
 Result<budget::ReservationPtr> ChargeReply(budget::Pool& pool, budget::Client client,
                                            std::size_t bytes) {
-  const std::size_t held = pool.usage().reserved_bytes;
-  const bool fits = held == 0 || held + bytes <= 2 * pool.capacity();
-  const bool is_bystander = bytes <= pool.capacity() / 8 && !pool.IsCrowdedByFlow(client.flow);
-  if (fits || is_bystander) return pool.Charge(client, bytes);
+  if (auto memory = pool.TryCharge(client, bytes, 2 * pool.capacity())) return memory;
   return Error{Code::kResourceExhausted,
                "the request was applied, but too many earlier responses are still unread; "
                "read them before sending more requests"};

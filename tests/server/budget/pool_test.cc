@@ -119,6 +119,51 @@ TEST_F(PoolTest, OnlyThoseWhoHoldMostCrowdIt) {
   EXPECT_FALSE(pool_->IsCrowdedByFlow(2));
 }
 
+TEST_F(PoolTest, SharedBytesCountOnceAndOnlyForThoseWhoStillHoldThem) {
+  ReservationPtr fast = pool_->TryReserve({1, 1}, 400, SharedId{7});
+  ReservationPtr slow = pool_->TryReserve({2, 2}, 400, SharedId{7});
+  ASSERT_TRUE(fast && slow);
+  EXPECT_EQ(pool_->usage().reserved_bytes, 400U);
+  EXPECT_FALSE(pool_->TryReserve({1, 1}, 10));
+  fast = nullptr;
+  EXPECT_TRUE(pool_->TryReserve({1, 1}, 10));
+  EXPECT_FALSE(pool_->TryReserve({2, 2}, 10));
+  EXPECT_EQ(pool_->usage().reserved_bytes, 400U);
+  slow = nullptr;
+  EXPECT_EQ(pool_->usage().reserved_bytes, 0U);
+}
+
+TEST_F(PoolTest, SharingDoesNotLetAConnectionKeepMoreThanItsShare) {
+  for (SharedId id = 0; id < 10; ++id) {
+    const ReservationPtr fast = pool_->TryReserve({1, 1}, 100, id);
+    ASSERT_TRUE(fast);
+    if (ReservationPtr slow = pool_->TryReserve({2, 2}, 100, id)) running_.push_back(slow);
+  }
+  EXPECT_EQ(pool_->usage().reserved_bytes, 400U);
+}
+
+TEST_F(PoolTest, SlowConnectionsThatShareTheirBytesDoNotBlockTheirFlow) {
+  for (std::uint64_t connection = 1; connection <= 100; ++connection) {
+    running_.push_back(pool_->TryReserve({1, connection}, 5000, SharedId{7}));
+    ASSERT_TRUE(running_.back());
+  }
+  EXPECT_TRUE(pool_->TryReserve({1, 101}, 100));
+}
+
+TEST_F(PoolTest, AShrunkReservationReturnsTheRestAndCanBeShared) {
+  Ask(1, 400);
+  running_.front() = pool_->Shrink(running_.front(), 100, SharedId{7});
+  running_.push_back(pool_->TryReserve({2, 2}, 100, SharedId{7}));
+  EXPECT_EQ(pool_->usage().reserved_bytes, 100U);
+}
+
+TEST_F(PoolTest, AChargeBeyondTheCeilingIsRefusedExceptForABystander) {
+  for (int i = 0; i < 2; ++i) running_.push_back(pool_->TryCharge({1, 1}, 500, 1000));
+  EXPECT_EQ(pool_->usage().reserved_bytes, 1000U);
+  EXPECT_FALSE(pool_->TryCharge({1, 1}, 100, 1000));
+  EXPECT_TRUE(pool_->TryCharge({2, 2}, 100, 1000));
+}
+
 TEST_F(PoolTest, ANewSizeAppliesToLaterRequests) {
   Ask(1, 400);
   pool_->Resize(300);
