@@ -253,12 +253,13 @@ void HttpSession::WriteHead(int status, const Headers& headers, bool chunked) {
 
 void HttpSession::Send(std::uint64_t exchange, std::string bytes) {
   if (!Current(exchange) || !head_sent() || framing_ == Framing::kNone || bytes.empty()) return;
+  // Only earlier output counts, so a client that reads can be sent a chunk of any size.
+  if (connection_->buffered_bytes() > options_.output_bytes_max) return connection_->Close();
   if (framing_ == Framing::kChunked) {
     WriteChunk(*connection_, std::move(bytes));
   } else {
     connection_->WriteOwned(std::move(bytes));
   }
-  if (connection_->buffered_bytes() > options_.output_bytes_max) connection_->Close();
 }
 
 void HttpSession::Finish(std::uint64_t exchange) {

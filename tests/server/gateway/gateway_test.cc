@@ -145,6 +145,21 @@ TEST_F(GatewayTest, AResponseMayExceedTheConnectionsBufferLimit) {
   EXPECT_EQ(response.body.size(), std::string(R"({"kvs":[{"value":""}]})").size() + (16 << 20));
 }
 
+// A JSON watch could not get past a revision whose line exceeded that limit.
+TEST_F(GatewayTest, AMessageOfAStreamMayExceedTheConnectionsBufferLimit) {
+  etcdserverpb::WatchResponse events;
+  events.add_events()->mutable_kv()->set_value(std::string(12 << 20, 'v'));
+  router_->Streaming("/etcdserverpb.Watch/Watch", [&](const std::shared_ptr<rpc::Stream>& stream) {
+    for (int i = 0; i < 2; ++i) stream->Send(events.SerializeAsString());
+    stream->Finish({});
+  });
+  rpc::ServerOptions server;
+  server.http.output_bytes_max = 4 << 20;
+  Serve({}, server);
+  const std::string frame = R"({"result":{"events":[{"kv":{"value":""}}]}})";
+  EXPECT_EQ(Ask("/v3/watch", "{}").body.size(), 2 * (frame.size() + (16 << 20) + 1));
+}
+
 TEST_F(GatewayTest, AResponseIsConvertedOnlyAsFastAsItsClientReads) {
   etcdserverpb::RangeResponse row;
   row.add_kvs()->set_value(std::string(1 << 20, 'v'));
