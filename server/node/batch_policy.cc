@@ -13,6 +13,9 @@ constexpr auto kGatherMax = std::chrono::milliseconds(10);
 
 // If a commit takes this many times as long as a write, the followers are far away.
 constexpr int kFarAway = 3;
+// They are also far away if the fastest commit has taken this much longer than the fastest write.
+// Load makes neither of these slower, and a slow disk does not hide the distance.
+constexpr auto kDistantCommit = std::chrono::microseconds(1500);
 
 // A batch that begins this soon after the one before was committed follows closely on it.
 constexpr auto kClosely = std::chrono::milliseconds(2);
@@ -29,17 +32,20 @@ constexpr auto kCommitNoticeWaitMax = std::chrono::milliseconds(5);
 bool BatchPolicy::Gathering(Instant now, LogIndex committed, bool writes, std::size_t bytes) const {
   if (bytes >= kGatheredBytesMax) return false;
   if (writes) return true;
-  return committed < batch_end_ && commit_took_ < kFarAway * write_took_ &&
-         now - batch_at_ < kGatherMax;
+  const bool is_close =
+      commit_took_ < kFarAway * write_took_ && fastest_commit_ - fastest_write_ < kDistantCommit;
+  return committed < batch_end_ && is_close && now - batch_at_ < kGatherMax;
 }
 
 void BatchPolicy::NoteBatch(Instant now, bool leads, LogIndex committed, LogIndex last) {
   if (!leads) {
     batch_end_ = LogIndex{};
-    return;
+    return ForgetDistance();
   }
   if (batch_end_.value != 0 && committed >= batch_end_) {
     commit_took_ = now - batch_at_;
+    fastest_commit_ = std::min(fastest_commit_, commit_took_);
+    if (write_took_.count() > 0) fastest_write_ = std::min(fastest_write_, write_took_);
     batch_end_ = LogIndex{};
     settled_at_ = now;
   }

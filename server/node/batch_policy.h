@@ -35,6 +35,9 @@ class BatchPolicy {
   // Once a turn, after the new proposals went into the log, which ends at `last`.
   void NoteBatch(Instant now, bool leads, LogIndex committed, LogIndex last);
 
+  // The voters have changed, so earlier commits say nothing about their distance.
+  void ForgetDistance() { fastest_commit_ = fastest_write_ = std::chrono::nanoseconds::max(); }
+
   // Whether the commit index waits for the next append. Once a turn, after NoteBatch. `awaited`: a
   // follower has just forwarded a proposal or a read.
   bool DelaysCommitNotice(Instant now, bool leads, bool awaited);
@@ -54,6 +57,8 @@ class BatchPolicy {
   Instant write_at_;
   std::chrono::nanoseconds commit_took_{0};
   std::chrono::nanoseconds write_took_{0};
+  std::chrono::nanoseconds fastest_commit_ = std::chrono::nanoseconds::max();
+  std::chrono::nanoseconds fastest_write_ = std::chrono::nanoseconds::max();
   // While this member leads: how many batches in a row followed closely on the one before, and how
   // many must do so before the commit index waits for the next append.
   Instant settled_at_;  // when everything was committed

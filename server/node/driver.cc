@@ -321,7 +321,7 @@ void Driver::RunReads() {
 
 void Driver::AskForRound() {
   if (!gate_.NeedsRound(now_) || QUORATE_SITE("node.read_round_later")) return;
-  if (observer_ != nullptr && gate_.unanswered()) observer_->ReadIndexRepeated();
+  if (observer_ != nullptr && gate_.IsOverdue(now_)) observer_->ReadIndexRepeated();
   if (!core_.ReadIndex(gate_.Issue(NextRequestId(), now_))) gate_.NotSent();
 }
 
@@ -348,7 +348,7 @@ void Driver::Act(raft::Effects effects) {
   if (!effects.messages.empty()) network_.Send(effects.messages);
   QUORATE_CRASH_SITE("node.after_send");
   if (effects.role_changed) NoteRole();
-  for (const raft::ReadState& read : effects.reads) gate_.Confirm(read.index, read.context);
+  for (const raft::ReadState& read : effects.reads) gate_.Confirm(read.index, read.context, now_);
   for (MemberId to : effects.snapshot_requests) SendSnapshot(to);
   if (!effects.committed.empty()) applying_.Begin(std::move(effects.committed));
 }

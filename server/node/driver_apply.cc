@@ -175,6 +175,8 @@ void Driver::ApplyChange(const raft::Entry& entry) {
     state = core_.ApplyConfChange(raft::ConfChange{});
   }
   state_machine_.SetConfState(*state);
+  gate_.ForgetDistance();
+  batch_policy_.ForgetDistance();
   // If there were two voters, the remaining one may not know yet that the removal is committed, and
   // then it needs this member's vote. So this member does not stop by itself. Once the other one
   // knows, it refuses this member's connections, which ends this process.

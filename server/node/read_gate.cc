@@ -1,12 +1,23 @@
 #include "server/node/read_gate.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
 
 namespace quorate::server::node {
+namespace {
+
+// If even the fastest round takes this long, the time is spent on the network, not on a busy CPU.
+constexpr auto kDistantRound = std::chrono::milliseconds(2);
+// Overlapping rounds start at least a sixteenth of a round trip apart, and a millisecond.
+constexpr int kRoundsPerRoundTrip = 16;
+constexpr std::chrono::nanoseconds kRoundSpacingMin = std::chrono::milliseconds(1);
+constexpr std::size_t kOverlappingRoundsMax = 32;
+
+}  // namespace
 
 void ReadGate::RunSerializable() {
   for (const Node::Done& read : std::exchange(serializable_, {})) read({});
@@ -14,28 +25,43 @@ void ReadGate::RunSerializable() {
 
 bool ReadGate::NeedsRound(Instant now) const {
   if (asked_.empty()) return !waiting_.empty();
-  return now >= issued_ + options_.retry;
+  return now >= issued_ + options_.retry || (!waiting_.empty() && MayOverlap(now));
+}
+
+bool ReadGate::MayOverlap(Instant now) const {
+  if (rounds_.empty() || rounds_.size() >= kOverlappingRoundsMax) return false;
+  if (!fastest_round_ || *fastest_round_ < kDistantRound) return false;
+  return now >= issued_ + std::max(*fastest_round_ / kRoundsPerRoundTrip, kRoundSpacingMin);
 }
 
 std::string ReadGate::Issue(std::uint64_t id, Instant now) {
-  if (asked_.empty()) {
-    asked_.swap(waiting_);
-    contexts_.clear();
-  }
+  ++last_round_;
+  for (Read& read : waiting_) asked_.emplace_back(std::move(read)).round = last_round_;
+  waiting_.clear();
   issued_ = now;
   std::string context;
   AppendBigEndian64(context, id);
-  contexts_.push_back(context);
+  rounds_.push_back({context, last_round_, now});
   return context;
 }
 
-void ReadGate::Confirm(LogIndex index, std::string_view context) {
-  if (std::find(contexts_.begin(), contexts_.end(), context) == contexts_.end()) return;
-  contexts_.clear();
+void ReadGate::Confirm(LogIndex index, std::string_view context, Instant now) {
+  const auto round = std::ranges::find(rounds_, context, &Round::context);
+  if (round == rounds_.end()) return;
+  const std::chrono::nanoseconds took = now - round->issued;
+  fastest_round_ = std::min(fastest_round_.value_or(took), took);
   // Run looks only at the first confirmed read, so indexes must ascend.
   if (!confirmed_.empty()) index = std::max(index, confirmed_.back().index);
-  for (Read& read : asked_) confirmed_.push_back({index, std::move(read)});
-  asked_.clear();
+  for (Read& read : TakeAsked(round->number)) confirmed_.push_back({index, std::move(read)});
+  rounds_.erase(rounds_.begin(), asked_.empty() ? rounds_.end() : std::next(round));
+}
+
+std::vector<ReadGate::Read> ReadGate::TakeAsked(std::uint64_t round) {
+  const auto later = std::ranges::upper_bound(asked_, round, {}, &Read::round);
+  if (later == asked_.end()) return std::exchange(asked_, {});
+  std::vector<Read> taken(std::make_move_iterator(asked_.begin()), std::make_move_iterator(later));
+  asked_.erase(asked_.begin(), later);
+  return taken;
 }
 
 bool ReadGate::Run(LogIndex applied, const std::function<bool()>& enough) {
@@ -56,18 +82,22 @@ std::optional<ReadGate::Instant> ReadGate::waiting_since() const {
 }
 
 void ReadGate::LeaderChanged() {
-  if (contexts_.empty()) {
-    AskAgain();  // the round was never sent: ask the new leader at once
-  } else {
-    contexts_.clear();
-    Fail(asked_, errors::LeaderChanged());
-  }
+  const bool was_sent = !rounds_.empty() && !asked_.empty();
+  rounds_.clear();
+  ForgetDistance();
+  AskAgain();
+  if (!was_sent) return;
+  std::vector<Read> oldest = TakeAsked(asked_.front().round);
+  Fail(oldest, errors::LeaderChanged());
 }
 
 void ReadGate::Expire(Instant now) {
   ExpireIn(waiting_, now);
   ExpireIn(asked_, now);
-  if (asked_.empty()) contexts_.clear();
+  // A round that is older than all remaining reads serves none of them.
+  std::erase_if(rounds_, [this](const Round& round) {
+    return asked_.empty() || round.number < asked_.front().round;
+  });
   while (!confirmed_.empty() && confirmed_.front().read.started + options_.timeout <= now) {
     const Read read = std::move(confirmed_.front().read);
     confirmed_.pop_front();
@@ -76,7 +106,7 @@ void ReadGate::Expire(Instant now) {
 }
 
 void ReadGate::FailAll(const Error& error) {
-  contexts_.clear();
+  rounds_.clear();
   Fail(asked_, error);
   Fail(waiting_, error);
   std::vector<Read> rest;

@@ -3,20 +3,26 @@
 // A serializable read waits only while there is no state to read. Linearizable reads are gathered,
 // so that one ReadIndex round serves all that wait:
 //
-//   Add -> waiting -> (Issue: one round at a time) -> asked -> (Confirm) -> confirmed at an index
-//   -> (Run: applied) -> read
+//   Add -> waiting -> (Issue) -> asked -> (Confirm) -> confirmed at an index -> (Run: applied) ->
+//   read
 //
-// A round serves only reads that were waiting when it was issued: the answer to an older round may
-// name an index that lacks writes which such a read must see. When no answer comes, the round is
-// repeated under a new context; an answer to any context of a batch serves the batch. When another
-// leader appears, a batch that was already sent fails, since its answer may be lost; reads that
-// still wait go to the new leader.
+// A round serves only reads that had arrived when it was issued: the answer to an older round may
+// name an index that lacks writes which a later read must see. So a lost round is made up for by
+// any later one, and if none follows, one is issued after a while.
+//
+// Between nearby members, one round runs at a time, and the reads that arrive meanwhile share the
+// next. Between distant members that would add half a round trip, so their rounds overlap. The
+// clock decides only when a round starts, never whether a read may run.
+//
+// When another leader appears, the reads of the oldest unanswered round fail, as they do in etcd.
+// All others go to the new leader.
 //
 // Thread: the raft+apply loop.
 // Source: etcd server/etcdserver/v3_server.go (linearizableReadLoop); etcd #20418 (why an answer
 // must belong to its own batch).
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -50,14 +56,14 @@ class ReadGate {
   // Issue starts a round and returns its context: 8 bytes made of `id`, which must be new.
   bool NeedsRound(Instant now) const;
   std::string Issue(std::uint64_t id, Instant now);
-  // Whether a round was sent, and its answer has not arrived.
-  bool unanswered() const { return !contexts_.empty(); }
+  // Whether the next round repeats one that was sent and is overdue.
+  bool IsOverdue(Instant now) const { return !rounds_.empty() && now >= issued_ + options_.retry; }
   // Repeats the round now instead of after the retry interval, because it may have been lost.
   void AskAgain() { issued_ = Instant() - options_.retry; }
-  // There was no leader to send the round to. The batch waits for a leader, or for the retry.
-  void NotSent() { contexts_.clear(); }
-  // An answer arrived. Contexts of other batches are ignored.
-  void Confirm(LogIndex index, std::string_view context);
+  // There was no leader to send the round to. Its reads wait for a leader, or for the retry.
+  void NotSent() { rounds_.clear(); }
+  // An answer arrived. Unknown contexts are ignored.
+  void Confirm(LogIndex index, std::string_view context, Instant now);
 
   // Calls the confirmed reads whose index is applied, until `enough` returns true. False: some are
   // left.
@@ -67,6 +73,8 @@ class ReadGate {
   }
 
   void LeaderChanged();
+  // The voters have changed, so earlier rounds say nothing about their distance.
+  void ForgetDistance() { fastest_round_.reset(); }
   void Expire(Instant now);
   void FailAll(const Error& error);
   // When the oldest linearizable read arrived.
@@ -79,22 +87,33 @@ class ReadGate {
   struct Read {
     Node::Done done;
     Instant started;
+    std::uint64_t round = 0;  // the number of the first that was issued after it
+  };
+  struct Round {
+    std::string context;
+    std::uint64_t number;
+    Instant issued;
   };
   struct Confirmed {
     LogIndex index;
     Read read;
   };
 
+  bool MayOverlap(Instant now) const;
+  // Removes the reads that were asked in this round or an earlier one.
+  std::vector<Read> TakeAsked(std::uint64_t round);
   static void Fail(std::vector<Read>& reads, const Error& error);
   void ExpireIn(std::vector<Read>& reads, Instant now);
 
   const Options options_;
   std::vector<Node::Done> serializable_;
   std::vector<Read> waiting_;
-  std::vector<Read> asked_;            // served by any of contexts_
-  std::vector<std::string> contexts_;  // of the rounds sent for the batch in asked_
-  Instant issued_;                     // when the last of these rounds was sent
-  std::deque<Confirmed> confirmed_;    // indexes ascend
+  std::vector<Read> asked_;
+  std::vector<Round> rounds_;  // sent and not answered, the oldest first
+  std::uint64_t last_round_ = 0;
+  Instant issued_;                                         // of the last round
+  std::optional<std::chrono::nanoseconds> fastest_round_;  // with this leader and these voters
+  std::deque<Confirmed> confirmed_;                        // indexes ascend
 };
 
 }  // namespace quorate::server::node

@@ -1,6 +1,7 @@
 #include "server/raft/read_index.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "foundation/base/bytes.h"
@@ -16,6 +17,17 @@ void ReadIndexQueue::Add(ReadRequest request, LogIndex commit) {
   batch.index = std::max(batch.index, commit);
   batch.requests.push_back(std::move(request));
   ++size_;
+}
+
+bool ReadIndexQueue::NeedsRound() const {
+  if (batches_.empty() || batches_.back().sent) return false;
+  if (batches_.size() == 1) return true;
+  const auto asks_again = [this](const Batch& sent) {
+    const std::vector<ReadRequest>& unsent = batches_.back().requests;
+    return std::ranges::find_first_of(sent.requests, unsent, {}, &ReadRequest::from,
+                                      &ReadRequest::from) != sent.requests.end();
+  };
+  return std::any_of(std::next(batches_.rbegin()), batches_.rend(), asks_again);
 }
 
 std::string ReadIndexQueue::RoundContext() {

@@ -37,10 +37,10 @@ class ReadIndexQueue {
   // Joins the batch that has not been sent yet. `commit`: the commit index now.
   void Add(ReadRequest request, LogIndex commit);
 
-  // Whether a batch waits for its heartbeat round.
-  bool unsent() const { return !batches_.empty() && !batches_.back().sent; }
-  // Whether a round was sent and has no majority yet.
-  bool awaiting() const { return !batches_.empty() && batches_.front().sent; }
+  // Whether a heartbeat round should start now. A batch usually waits until the running round has a
+  // majority, so that more reads share the next. It does not wait if it has a read of a member that
+  // already waits for a round: a member asks again only if it is distant, or has had no answer.
+  bool NeedsRound() const;
   // The context for a heartbeat round that starts now: it names the newest batch, which is closed
   // by this. Empty: none waits.
   std::string RoundContext();

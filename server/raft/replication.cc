@@ -34,10 +34,8 @@ bool Core::MaybeCommit() {
 }
 
 void Core::FlushReplication() {
-  // Only one round of heartbeats for reads runs at a time; reads that arrive meanwhile share the
-  // next round. If a round is lost, the next regular heartbeat repeats it, for the newest reads as
-  // well.
-  if (leading_->reads.unsent() && !leading_->reads.awaiting()) BroadcastHeartbeat();
+  // If a round is lost, the next regular heartbeat repeats it, for the newest reads as well.
+  if (leading_->reads.NeedsRound()) BroadcastHeartbeat();
   for (auto& [member, progress] : leading_->progress) {
     if (member != id()) ReplicateTo(member, progress);
   }

@@ -21,12 +21,12 @@ class BatchPolicyTest : public testing::Test {
     Note();
   }
   void Note() { batch_policy_.NoteBatch(now_, true, LogIndex{committed_}, LogIndex{last_}); }
-  // A batch of one entry: written in 1 ms, committed after `commit`.
-  void Batch(milliseconds commit = milliseconds(1)) {
+  // A batch of one entry: written after `write`, committed after `commit`.
+  void Batch(milliseconds commit = milliseconds(1), milliseconds write = milliseconds(1)) {
     batch_policy_.NoteWriting(now_);
     Append();
     Delays();
-    batch_policy_.NoteWritten(now_ + milliseconds(1));
+    batch_policy_.NoteWritten(now_ + write);
     Pass(commit);
     Commit();
   }
@@ -74,6 +74,20 @@ TEST_F(BatchPolicyTest, WithDistantFollowersProposalsWaitOnlyForTheWrite) {
   Append();
   EXPECT_FALSE(Gathering());
   EXPECT_TRUE(GatheringDuringAWrite());
+}
+
+// Between zones, a put waited for the previous commit, and so took longer than on etcd.
+TEST_F(BatchPolicyTest, ASlowDiskDoesNotHideTheDistanceOfTheFollowers) {
+  Batch(/*commit=*/milliseconds(5), /*write=*/milliseconds(2));
+  Append();
+  EXPECT_FALSE(Gathering());
+}
+
+TEST_F(BatchPolicyTest, LoadDoesNotMakeNearbyFollowersDistant) {
+  Batch();
+  Batch(/*commit=*/milliseconds(5), /*write=*/milliseconds(2));
+  Append();
+  EXPECT_TRUE(Gathering());
 }
 
 TEST_F(BatchPolicyTest, ProposalsWaitTenMillisecondsAtMostForACommit) {

@@ -27,6 +27,17 @@ class ReadGateTest : public testing::Test {
         },
         At(time));
   }
+  // Without a time, the round was as fast as on loopback.
+  void Confirm(LogIndex index, const std::string& context, milliseconds time = milliseconds(0)) {
+    gate_.Confirm(index, context, At(time));
+  }
+  // Shows the gate that a round takes 32 ms.
+  void ConfirmADistantRound() {
+    Add("first");
+    Confirm(LogIndex{1}, gate_.Issue(100, At(milliseconds(0))), milliseconds(32));
+    Run(1);
+    log_.clear();
+  }
   void Run(std::uint64_t applied) {
     gate_.Run(LogIndex{applied}, [] { return false; });
   }
@@ -42,7 +53,7 @@ TEST_F(ReadGateTest, ReadsThatComeDuringARoundWaitForTheNext) {
   const std::string first = gate_.Issue(1, At(milliseconds(0)));
   Add("c");
   EXPECT_FALSE(gate_.NeedsRound(At(milliseconds(1))));
-  gate_.Confirm(LogIndex{5}, first);
+  Confirm(LogIndex{5}, first);
   Run(4);
   EXPECT_EQ(log_, "");
   Run(5);
@@ -54,10 +65,10 @@ TEST_F(ReadGateTest, AnAnswerToAnEarlierBatchServesNoLaterOne) {
   Add("a");
   const std::string first = gate_.Issue(1, At(milliseconds(0)));
   const std::string again = gate_.Issue(2, At(milliseconds(500)));
-  gate_.Confirm(LogIndex{5}, again);
+  Confirm(LogIndex{5}, again);
   Add("b");
   gate_.Issue(3, At(milliseconds(501)));
-  gate_.Confirm(LogIndex{5}, first);
+  Confirm(LogIndex{5}, first);
   Run(9);
   EXPECT_EQ(log_, "a ");
 }
@@ -68,9 +79,57 @@ TEST_F(ReadGateTest, ARepeatedRoundTakesNobodyAlongWhomItsFirstAnswerWouldServe)
   const std::string first = gate_.Issue(1, At(milliseconds(0)));
   Add("b");
   gate_.Issue(2, At(milliseconds(500)));
-  gate_.Confirm(LogIndex{5}, first);
+  Confirm(LogIndex{5}, first);
   Run(9);
   EXPECT_EQ(log_, "a ");
+}
+
+TEST_F(ReadGateTest, RoundsOfNearbyMembersDoNotOverlapEvenIfOneIsSlow) {
+  Add("a");
+  Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))), milliseconds(1));
+  Add("b");
+  Confirm(LogIndex{5}, gate_.Issue(2, At(milliseconds(1))), milliseconds(50));
+  Add("c");
+  gate_.Issue(3, At(milliseconds(50)));
+  Add("d");
+  EXPECT_FALSE(gate_.NeedsRound(At(milliseconds(100))));
+}
+
+TEST_F(ReadGateTest, RoundsOfDistantMembersOverlapAndEachServesOnlyEarlierReads) {
+  ConfirmADistantRound();
+  std::vector<std::string> contexts;
+  for (const int time : {100, 102, 104}) {
+    Add(std::to_string(time));
+    EXPECT_EQ(gate_.NeedsRound(At(milliseconds(time - 1))), contexts.empty());
+    ASSERT_TRUE(gate_.NeedsRound(At(milliseconds(time))));
+    EXPECT_FALSE(gate_.IsOverdue(At(milliseconds(time))));
+    contexts.push_back(gate_.Issue(contexts.size(), At(milliseconds(time))));
+  }
+  Confirm(LogIndex{5}, contexts[1], milliseconds(134));  // the first answer was lost
+  Run(9);
+  EXPECT_EQ(log_, "100 102 ");
+  Confirm(LogIndex{5}, contexts[0], milliseconds(135));
+  Run(9);
+  EXPECT_EQ(log_, "100 102 ");
+  Confirm(LogIndex{5}, contexts[2], milliseconds(136));
+  Run(9);
+  EXPECT_EQ(log_, "100 102 104 ");
+}
+
+TEST_F(ReadGateTest, ASilentLeaderGetsFewRoundsAndItsSuccessorServesAllButTheOldest) {
+  ConfirmADistantRound();
+  std::uint64_t rounds = 0;
+  for (int time = 100; time < 500; ++time) {
+    Add("read");
+    if (gate_.NeedsRound(At(milliseconds(time)))) gate_.Issue(++rounds, At(milliseconds(time)));
+  }
+  EXPECT_EQ(rounds, 32U);
+  gate_.LeaderChanged();
+  EXPECT_EQ(log_, "read: etcdserver: leader changed ");
+  ASSERT_TRUE(gate_.NeedsRound(At(milliseconds(500))));
+  Confirm(LogIndex{5}, gate_.Issue(++rounds, At(milliseconds(500))), milliseconds(532));
+  Run(5);
+  EXPECT_EQ(gate_.size(), 0U);
 }
 
 TEST_F(ReadGateTest, ARoundIsRepeatedAfterAWhile) {
@@ -82,7 +141,7 @@ TEST_F(ReadGateTest, ARoundIsRepeatedAfterAWhile) {
 
 TEST_F(ReadGateTest, AnotherLeaderFailsWhatWasAskedOfTheOldOne) {
   Add("confirmed");
-  gate_.Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
+  Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
   Add("asked");
   gate_.Issue(2, At(milliseconds(0)));
   Add("waiting");
@@ -90,7 +149,7 @@ TEST_F(ReadGateTest, AnotherLeaderFailsWhatWasAskedOfTheOldOne) {
   EXPECT_EQ(log_, "asked: etcdserver: leader changed ");
   EXPECT_TRUE(gate_.NeedsRound(At(milliseconds(0))));
   Run(5);
-  gate_.Confirm(LogIndex{5}, gate_.Issue(3, At(milliseconds(0))));
+  Confirm(LogIndex{5}, gate_.Issue(3, At(milliseconds(0))));
   Run(5);
   EXPECT_EQ(log_, "asked: etcdserver: leader changed confirmed waiting ");
 }
@@ -102,14 +161,14 @@ TEST_F(ReadGateTest, WhatFoundNoLeaderIsAskedOfTheFirstThatAppears) {
   EXPECT_FALSE(gate_.NeedsRound(At(milliseconds(1))));
   gate_.LeaderChanged();
   EXPECT_TRUE(gate_.NeedsRound(At(milliseconds(1))));
-  gate_.Confirm(LogIndex{5}, gate_.Issue(2, At(milliseconds(1))));
+  Confirm(LogIndex{5}, gate_.Issue(2, At(milliseconds(1))));
   Run(5);
   EXPECT_EQ(log_, "a ");
 }
 
 TEST_F(ReadGateTest, EachReadTimesOutInItsTurnAndSaysWhatItWaitedFor) {
   Add("confirmed");
-  gate_.Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
+  Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
   Add("asked", seconds(1));
   gate_.Issue(2, At(seconds(1)));
   Add("waiting", seconds(2));
@@ -136,7 +195,7 @@ TEST_F(ReadGateTest, ASerializableReadNeedsNoRound) {
 
 TEST_F(ReadGateTest, AtTheEndEveryReadFails) {
   Add("confirmed");
-  gate_.Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
+  Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
   Add("asked");
   gate_.Issue(2, At(milliseconds(0)));
   Add("waiting");

@@ -186,9 +186,9 @@ TEST(ReadIndexTest, ARoundAnswersItsOwnAndOlderReadsButNoLaterOne) {
   const std::string first = reads.RoundContext();
   reads.Add({MemberId{1}, "b"}, LogIndex{6});
   reads.Add({MemberId{3}, "c"}, LogIndex{7});
-  EXPECT_TRUE(reads.unsent());
+  EXPECT_TRUE(reads.NeedsRound());
   const std::string second = reads.RoundContext();
-  EXPECT_FALSE(reads.unsent());
+  EXPECT_FALSE(reads.NeedsRound());
   reads.Add({MemberId{1}, "late"}, LogIndex{8});
   const auto ready = reads.Answer(MemberId{2}, second, MemberId{1}, voters);
   ASSERT_EQ(ready.size(), 3U);
@@ -196,6 +196,17 @@ TEST(ReadIndexTest, ARoundAnswersItsOwnAndOlderReadsButNoLaterOne) {
   EXPECT_EQ(ready[2].request.context, "c");
   EXPECT_TRUE(reads.Answer(MemberId{2}, first, MemberId{1}, voters).empty());
   EXPECT_EQ(reads.size(), 1U);
+}
+
+TEST(ReadIndexTest, RoundsOverlapOnlyForAMemberThatAsksAgain) {
+  ReadIndexQueue reads;
+  reads.Add({MemberId{1}, "a"}, LogIndex{5});
+  EXPECT_TRUE(reads.NeedsRound());
+  reads.RoundContext();
+  reads.Add({MemberId{2}, "b"}, LogIndex{5});
+  EXPECT_FALSE(reads.NeedsRound());
+  reads.Add({MemberId{1}, "c"}, LogIndex{5});
+  EXPECT_TRUE(reads.NeedsRound());
 }
 
 TEST(ReadIndexTest, LearnersStrangersAndForeignContextsProveNothing) {
