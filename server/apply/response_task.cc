@@ -11,6 +11,10 @@ namespace {
 
 constexpr std::size_t kPartBytes = std::size_t{256} << 10U;
 
+Error LargerThanAnnounced() {
+  return {Code::kUnavailable, "etcdserver: the response is larger than announced; try again"};
+}
+
 }  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
@@ -49,32 +53,39 @@ Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
 Result<ResponseTask::Next> ResponseTask::Advance(mvcc::ReadBudget& budget) {
   if (phase_ == Phase::kPrepare) return TRY(Prepare(budget)) ? Next::kReserveSort : Next::kContinue;
   if (phase_ == Phase::kMeasure)
-    return TRY(Measure(budget)) ? Next::kReserveWindow : Next::kContinue;
+    return TRY(Measure(budget)) ? Next::kReserveOutput : Next::kContinue;
   if (TRY(WriteItems(budget))) return Next::kSendLast;
+  if (!in_parts_) return Next::kContinue;
+  if (needs_allowance() && current_range()->reading_bytes() == 0) {
+    if (written_bytes() >= size_) return LargerThanAnnounced();
+    return out_.size() > 0 ? Next::kSendPart : Next::kRenewAllowance;
+  }
   // Only the last part may reach the announced size, because the client then takes the response as
   // complete.
-  const bool has_part =
-      out_.size() >= std::min(kPartBytes, ahead_bytes_ / 2) && written_bytes() < size_;
-  return in_parts_ && has_part ? Next::kSendPart : Next::kContinue;
+  return out_.size() >= kPartBytes && written_bytes() < size_ ? Next::kSendPart : Next::kContinue;
 }
 
-void ResponseTask::WriteInParts(std::size_t ahead_bytes) {
-  in_parts_ = true;
-  ahead_bytes_ = ahead_bytes;
+const mvcc::RangeTask* ResponseTask::current_range() const {
+  return phase_ == Phase::kWrite && next_ < items_.size() ? items_[next_].range.get() : nullptr;
+}
+
+bool ResponseTask::needs_allowance() const {
+  const mvcc::RangeTask* range = current_range();
+  return allowance_.exhausted() && range != nullptr && range->has_rows_left();
+}
+
+std::uint64_t ResponseTask::written_position() const {
+  const mvcc::RangeTask* range = current_range();
+  return allowance_.spent_bytes() - (range == nullptr ? 0 : range->reading_bytes());
 }
 
 Result<bool> ResponseTask::WriteItems(mvcc::ReadBudget& budget) {
   for (; next_ < items_.size(); ++next_) {
-    // Cached ranges cost almost no budget, so many of them would make one part beyond the window.
-    if (in_parts_ && out_.size() >= ahead_bytes_ && written_bytes() < size_) return false;
     if (!TRY(Write(items_[next_], budget))) return false;
   }
   out_.tail() += std::exchange(tail_, {});
   const std::size_t bytes = written_bytes();
-  if (in_parts_ && bytes != size_) {
-    return Error{Code::kUnavailable,
-                 "etcdserver: the response is larger than announced; try again"};
-  }
+  if (in_parts_ && bytes != size_) return LargerThanAnnounced();
   size_ = bytes;
   if (bytes <= mvcc::kAnswerBytesMax) return true;
   return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
@@ -185,7 +196,7 @@ Result<bool> ResponseTask::Write(Item& item, mvcc::ReadBudget& budget) {
     fields::AppendVarint(actual, out_.size() - length.end);
     out_.Replace(length.begin, length.end - length.begin, actual);
   } else {
-    if (!TRY(item.range->Write(budget, out_, ahead_bytes_))) return false;
+    if (!TRY(item.range->Write(budget, out_, ahead_bytes_, allowance_))) return false;
     item.range.reset();
   }
   return true;

@@ -32,6 +32,7 @@
 #include "server/mvcc/range_task.h"
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/rope.h"
+#include "server/mvcc/write_allowance.h"
 
 namespace quorate::server::apply {
 
@@ -65,14 +66,21 @@ class ResponseTask {
   enum class Next : std::uint8_t {
     kContinue,
     kReserveSort,    // sort_bytes() is known
-    kReserveWindow,  // size() and row_bytes_max() are known; the time for WriteInParts
+    kReserveOutput,  // size() and row_bytes_max() are known; the time for WriteInParts
     kSendPart,
-    kSendLast,  // the response is complete
+    kRenewAllowance,  // all rows that the allowance covered have been taken
+    kSendLast,        // the response is complete
   };
   Result<Next> Advance(mvcc::ReadBudget& budget);
   // About how much the reader pool reads ahead of the steps.
   void set_ahead_bytes(std::size_t bytes) { ahead_bytes_ = bytes; }
-  void WriteInParts(std::size_t ahead_bytes);
+  void WriteInParts() { in_parts_ = true; }
+  // For a response in parts. It has no limit until the caller sets one.
+  mvcc::WriteAllowance& allowance() { return allowance_; }
+  // Whether the allowance is exhausted, and rows are left.
+  bool needs_allowance() const;
+  // What was spent on the rows that have been written. Not valid for the last part.
+  std::uint64_t written_position() const;
   // Takes what was written since the last call, without copying the buffers of the reader pool.
   std::unique_ptr<ByteSource> TakePart();
 
@@ -106,6 +114,7 @@ class ResponseTask {
   Result<bool> Measure(mvcc::ReadBudget& budget);
   Result<bool> WriteItems(mvcc::ReadBudget& budget);
   Status ComputeSizes();
+  const mvcc::RangeTask* current_range() const;  // null if none is being written
   std::size_t written_bytes() const { return taken_bytes_ + out_.size(); }
   Result<bool> Write(Item& item, mvcc::ReadBudget& budget);
 
@@ -123,6 +132,7 @@ class ResponseTask {
   std::size_t row_bytes_max_ = 0;
   bool in_parts_ = false;        // then the measured sizes are final
   std::size_t taken_bytes_ = 0;  // before out_
+  mvcc::WriteAllowance allowance_;
   std::vector<Length> open_;
   mvcc::Rope out_;
 };

@@ -32,16 +32,16 @@ struct ClientMemory {
   std::shared_ptr<Pool> requests;      // large ones, from their first byte to the end of the call
   std::shared_ptr<Pool> small_writes;  // from the proposal until it is applied
   std::shared_ptr<Pool> large_writes;
-  std::shared_ptr<Pool> small_reads;  // from the first value read to the last byte sent
-  std::shared_ptr<Pool> large_reads;
-  std::shared_ptr<Pool> sorts;         // the rows of sorted ranges; reserved before the response
+  std::shared_ptr<Pool> small_reads;   // from the first value read to the last byte sent
+  std::shared_ptr<Pool> large_reads;   // the same for each part of a list
+  std::shared_ptr<Pool> sorts;         // the rows of a range while it is being sorted
   std::shared_ptr<Pool> watch_events;  // a large response for a stream that has read the last one
 
   // Nothing waits for these.
   std::shared_ptr<Pool> watch_backlog;    // further watch responses
   std::shared_ptr<Pool> socket_buffers;   // more than one frame for a socket
   std::shared_ptr<Pool> delayed_writes;   // by a quota
-  std::shared_ptr<Pool> write_responses;  // large responses that exist before their size is known
+  std::shared_ptr<Pool> write_responses;  // unread output that cannot be produced again
   std::shared_ptr<Pool> open_calls;       // all else that a call holds
 
   std::size_t oversized_bytes_max;  // of one reservation; see Pool

@@ -1,7 +1,8 @@
 // Shares: how a member divides its memory limit.
 //
 // The shares add up to less than the limit. The key index and the kernel's page cache get the rest,
-// and whatever is not in use.
+// and whatever is not in use. Nothing can wait for open_calls and write_responses, so they may grow
+// to 1.5 and 2 times their shares. With all other shares full, that would exceed the limit.
 //
 // Thread: constants.
 #pragma once

@@ -230,15 +230,19 @@ Result<bool> RangeTask::PrepareRows(ReadBudget& budget) {
   return true;
 }
 
-Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes) {
+Result<bool> RangeTask::Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes,
+                              WriteAllowance& allowance) {
   if (!TRY(PrepareRows(budget))) return false;
   reader_->set_ahead_bytes(ahead_bytes);
   if (!out.is_reserved()) reader_->PassCachedRecords();
   TRY(TakeBatches(budget, out));
-  while (unselected_rows() > 0 || has_listed_rows() || !reader_->empty()) {
-    TRY(SelectRows(budget, out));
-    const bool selects_more = unselected_rows() > 0 || has_listed_rows();
-    if (selects_more && !reader_->full()) return false;  // the budget is spent
+  while (has_rows_left() || !reader_->empty()) {
+    const bool was_exhausted = allowance.exhausted();
+    TRY(SelectRows(budget, out, allowance));
+    const bool selects_more = has_rows_left();
+    // The caller gets a chance to renew the allowance before the step waits for the reader pool.
+    const bool waits_for_reader = reader_->full() || (was_exhausted && !reader_->empty());
+    if (selects_more && !waits_for_reader) return false;  // the budget or the allowance is spent
     if (reader_->empty()) break;
     // With a pool, a step ends when the reader is full, however fast the threads are.
     if (!TRY(reader_->Await(budget)) || (selects_more && budget.has_pool())) return false;
@@ -274,17 +278,25 @@ Status RangeTask::SelectFromIndex(ReadBudget& budget, Visit take) {
   return {};
 }
 
-Status RangeTask::SelectRows(ReadBudget& budget, Rope& out) {
-  while (has_listed_rows() && !reader_->full() && !budget.spent())
-    reader_->Add(listed_->Pop(), budget);
-  if (!has_listed_rows() && !reader_->full()) {
+Status RangeTask::SelectRows(ReadBudget& budget, Rope& out, WriteAllowance& allowance) {
+  const auto has_room = [&] { return !reader_->full() && !allowance.exhausted(); };
+  while (has_listed_rows() && has_room() && !budget.spent()) {
+    const ListedRow row = deferred_ ? *std::exchange(deferred_, std::nullopt) : listed_->Pop();
+    if (Afford(row, allowance)) reader_->Add(row, budget);
+  }
+  if (!has_listed_rows() && has_room()) {
     TRY(SelectFromIndex(budget, [&](const KeyState& key) {
-      SelectRow(key, budget, out);
-      return !reader_->full();
+      if (Afford(ListedRow::Of(key), allowance)) SelectRow(key, budget, out);
+      return has_room();
     }));
   }
   reader_->Flush(budget);
   return {};
+}
+
+bool RangeTask::Afford(const ListedRow& row, WriteAllowance& allowance) {
+  if (!allowance.Spend(reader_->EncodedBytesMax(row))) deferred_ = row;
+  return !deferred_;
 }
 
 Result<bool> RangeTask::Detach(ReadBudget& budget) {

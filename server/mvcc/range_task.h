@@ -30,6 +30,7 @@
 #include "server/mvcc/rope.h"
 #include "server/mvcc/row_list.h"
 #include "server/mvcc/store.h"
+#include "server/mvcc/write_allowance.h"
 
 namespace quorate::server::mvcc {
 
@@ -67,7 +68,17 @@ class RangeTask {
   // Appends the next part of the body, and has about `ahead_bytes` more of it read. Returns true
   // when it is complete. REQUIRES: Measure has returned true, and Write has not.
   Result<bool> Write(ReadBudget& budget, Rope& out,
-                     std::size_t ahead_bytes = RecordReader::kAheadBytesDefault);
+                     std::size_t ahead_bytes = RecordReader::kAheadBytesDefault) {
+    WriteAllowance unlimited;
+    return Write(budget, out, ahead_bytes, unlimited);
+  }
+  // The same, but it selects no rows while the allowance is exhausted.
+  Result<bool> Write(ReadBudget& budget, Rope& out, std::size_t ahead_bytes,
+                     WriteAllowance& allowance);
+  // What Write has spent on rows that it has not appended yet.
+  std::size_t reading_bytes() const { return reader_ == nullptr ? 0 : reader_->untaken_bytes(); }
+  // Whether Write needs an allowance for more rows.
+  bool has_rows_left() const { return unselected_rows() > 0 || has_listed_rows(); }
 
   bool holds_up_compaction() const { return pin_ && PinnedRevision() < store_.compact_revision(); }
   // Lists the rows that Write has not selected yet, and then exchanges the pin for a consistent
@@ -93,13 +104,15 @@ class RangeTask {
   Revision PinnedRevision() const;
   bool NeedsExactRows() const { return measures_exactly_ && phase_ == Phase::kSelect; }
   std::size_t unselected_rows() const { return static_cast<std::size_t>(answer_.rows - selected_); }
-  bool has_listed_rows() const { return listed_ != nullptr && !listed_->empty(); }
+  bool has_listed_rows() const { return deferred_ || (listed_ != nullptr && !listed_->empty()); }
   // Sorts the rows if they need it, and makes reader_. Returns true when they can be selected.
   Result<bool> PrepareRows(ReadBudget& budget);
   // Gives `take` the next rows of the answer, until it returns false or the budget is spent.
   template <typename Visit>
   Status SelectFromIndex(ReadBudget& budget, Visit take);
-  Status SelectRows(ReadBudget& budget, Rope& out);
+  Status SelectRows(ReadBudget& budget, Rope& out, WriteAllowance& allowance);
+  // Returns false, and defers the row, if the allowance does not cover it.
+  bool Afford(const ListedRow& row, WriteAllowance& allowance);
   void SelectRow(const KeyState& key, ReadBudget& budget, Rope& out);
   Status TakeBatches(ReadBudget& budget, Rope& out);
   void AppendSummary(std::string* out) const;
@@ -124,6 +137,7 @@ class RangeTask {
   std::size_t row_bytes_max_ = 0;
   std::size_t sort_bytes_ = 0;
   std::size_t sort_row_bytes_max_ = 0;
+  std::optional<ListedRow> deferred_;     // the next row, before those of listed_
   std::unique_ptr<RowList> listed_;       // by Detach
   std::unique_ptr<RecordReader> reader_;  // while the rows are written
   Rope body_;                             // of Step

@@ -100,6 +100,10 @@ bool RecordReader::full() const {
          (ahead_bytes_ >= options_.ahead_bytes || started_.size() >= kBatchesAheadMax);
 }
 
+std::size_t RecordReader::EncodedBytesMax(const ListedRow& row) const {
+  return kEncodedRowOverhead + row.key_bytes + std::min(row.value_bytes, options_.value_bytes_max);
+}
+
 void RecordReader::Add(const KeyState& key, ReadBudget& budget) {
   if (options_.value_bytes_max > 0 || !key.complete) return Add(ListedRow::Of(key), budget);
   Append(ListedRow::Of(key), CachedRecord::Copy(Encode(WithoutValue(key))), budget);
@@ -122,8 +126,7 @@ void RecordReader::Append(const ListedRow& row, std::optional<CachedRecord> reco
   if (open_ == nullptr) open_ = std::make_shared<Batch>(options_);
   open_->rows.push_back({row.id, std::move(record)});
   const std::size_t value = row.value_bytes;
-  const std::size_t encoded =
-      kEncodedRowOverhead + row.key_bytes + std::min(value, options_.value_bytes_max);
+  const std::size_t encoded = EncodedBytesMax(row);
   open_->stored_bytes += row.key_bytes + value;
   open_->encoded_bytes_max += encoded;
   ahead_bytes_ += encoded;

@@ -48,6 +48,10 @@ class RecordReader {
   // decompresses them. That saves two copies. REQUIRES: only TakeInto takes the batches.
   void PassCachedRecords() { passes_cached_ = options_.value_bytes_max == SIZE_MAX; }
   bool full() const;
+  // The most memory that this row takes when it is encoded.
+  std::size_t EncodedBytesMax(const ListedRow& row) const;
+  // The same for all rows that have been added and not taken.
+  std::size_t untaken_bytes() const { return ahead_bytes_; }
   void Add(const KeyState& key, ReadBudget& budget);
   void Add(const ListedRow& row, ReadBudget& budget);
   // Rows that are added from now on are read from this consistent view, and need no pin.

@@ -2,11 +2,11 @@
 //
 //   reads::ServeRange(member, request, std::move(recipient));
 //
-// The read measures its response, reserves a window of memory, and writes. A response that is
-// larger than its window leaves in parts, only as fast as the client takes them.
+// The read measures its response, and then writes it in parts, only as fast as the client takes
+// them. Each part has its own reservation, from its first row until the transport has sent it.
 //
-// A waiting read gives way to a compaction. If it has not begun to write, it starts again later.
-// Otherwise it lists its remaining rows, and reads them from a snapshot of the database.
+// A waiting read gives way to a compaction and to other sorts. If it has not begun, it starts again
+// later. Otherwise it lists its remaining rows, and reads them from a snapshot of the database.
 //
 // The server and the simulator both read through these functions.
 //

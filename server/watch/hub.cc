@@ -236,6 +236,7 @@ bool Hub::Deliver(Watcher& watcher, Revision revision) {
   response.watch_id = watcher.id;
   response.revision = revision;
   response.fragment_allowed = watcher.fragment;
+  response.is_live = !watcher.lagging || watcher.pin != nullptr;
   response.events = std::move(watcher.events);
   watcher.events.clear();
   const std::size_t count = response.events.size();

@@ -60,6 +60,9 @@ struct Response {
   Revision compact_revision;  // not 0: canceled because older history has been compacted
   std::string cancel_reason;
   bool fragment_allowed = false;
+  // The watcher lags through no fault of its own, or not at all. If the sink refuses these events,
+  // the next compaction may cancel it.
+  bool is_live = false;
   std::vector<EventBytes> events;
 };
 
@@ -70,7 +73,7 @@ class Sink {
   // Takes the response, or returns false and leaves it unchanged when the stream has too much
   // queued. Control responses (created, canceled, progress) must always be taken.
   virtual bool Offer(Response& response) = 0;
-  // Whether Offer would take events now.
+  // Whether Offer would take events from the history now.
   virtual bool HasRoom() const = 0;
 
   // For reports. A sink inside the server has no client and no queue.

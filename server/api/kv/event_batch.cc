@@ -44,12 +44,14 @@ std::shared_ptr<ByteSource> MakeEventMessage(std::string head, EventBatchPtr bat
   return std::make_shared<EventMessage>(std::move(head), std::move(batch), events);
 }
 
-EventBatchPtr RecentBatches::Find(const std::vector<watch::EventBytes>& events) const {
-  for (const auto& weak : batches_) {
-    EventBatchPtr batch = weak.lock();
+EventBatchPtr RecentBatches::FindOrAdd(const std::vector<watch::EventBytes>& events) {
+  for (std::size_t age = 1; age <= batches_.size(); ++age) {
+    EventBatchPtr batch = batches_[(next_id_ - age) % batches_.size()].lock();
     if (batch != nullptr && batch->events == events) return batch;
   }
-  return nullptr;
+  auto batch = std::make_shared<const EventBatch>(EventBatch{next_id_++, events});
+  batches_[batch->id % batches_.size()] = batch;
+  return batch;
 }
 
 }  // namespace quorate::server::api

@@ -1,4 +1,4 @@
-// EventBatch: the events of one large watch response, shared by all streams that send them.
+// EventBatch: the events of one watch response, shared by all streams that send them.
 //
 // Thread: RecentBatches on the raft+apply loop. A batch never changes, so any thread may read it.
 #pragma once
@@ -18,8 +18,8 @@
 namespace quorate::server::api {
 
 struct EventBatch {
+  budget::SharedId id;
   std::vector<watch::EventBytes> events;
-  budget::ReservationPtr memory;
 };
 using EventBatchPtr = std::shared_ptr<const EventBatch>;
 
@@ -30,8 +30,7 @@ std::shared_ptr<ByteSource> MakeEventMessage(std::string head, EventBatchPtr bat
 // The hub offers the same events to one stream after another, so a few batches are enough.
 class RecentBatches {
  public:
-  EventBatchPtr Find(const std::vector<watch::EventBytes>& events) const;
-  void Add(const EventBatchPtr& batch) { batches_[next_++ % batches_.size()] = batch; }
+  EventBatchPtr FindOrAdd(const std::vector<watch::EventBytes>& events);
 
   // Returns how many streams in a row have been offered these events.
   std::size_t CountOffer(const std::vector<watch::EventBytes>& events) {
@@ -41,7 +40,7 @@ class RecentBatches {
 
  private:
   std::array<std::weak_ptr<const EventBatch>, 8> batches_;
-  std::size_t next_ = 0;
+  budget::SharedId next_id_ = 0;
   watch::EventBytes last_offered_;
   std::size_t offers_ = 0;
 };

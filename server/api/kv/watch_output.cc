@@ -10,16 +10,18 @@ namespace quorate::server::api {
 namespace {
 
 constexpr std::size_t kEventsQueuedBytesMax = std::size_t{4} << 20U;
+// etcd buffers so many responses of a stream, and then one more for each watcher.
+constexpr std::size_t kSlackRevisions = 128 + 1;
+constexpr std::size_t kMessageOverheadBytes = 256;  // of a message that shares its events
 // The watcher that has waited for memory may have been cancelled since.
 constexpr auto kUnusedGrantTimeout = std::chrono::seconds(1);
 
 }  // namespace
 
-WatchOutput::WatchOutput(const Context& context, rpc::Stream& stream, RecentBatches& batches,
+WatchOutput::WatchOutput(const Context& context, rpc::Stream& stream,
                          std::atomic<bool>& awaits_drain, std::function<void()> resume)
     : context_(context),
       stream_(stream),
-      batches_(batches),
       awaits_drain_(awaits_drain),
       resume_(std::move(resume)),
       client_(ClientOf("", stream)) {}
@@ -30,13 +32,53 @@ bool WatchOutput::HasRoom() {
   return false;
 }
 
-// Small responses are reserved afterwards and together, which keeps the pool's lock off their path.
-bool WatchOutput::AdmitSmall(std::size_t bytes) {
-  if (!HasRoom()) return false;
+bool WatchOutput::AdmitCopy(const watch::Response& response, std::size_t bytes) {
+  const bool within_slack = IsWithinSlack(response);
+  if (!(within_slack || HasRoom()) || !ReserveCopy(bytes, within_slack)) return false;
+  NoteQueued(response, bytes);
+  return true;
+}
+
+std::optional<WatchOutput::Admitted> WatchOutput::AdmitBatch(const watch::Response& response,
+                                                             const EventBatch& batch,
+                                                             std::size_t bytes) {
+  const bool within_slack = IsWithinSlack(response);
+  if (!within_slack && !HasRoom()) return std::nullopt;
+  Admitted admitted;
+  if (bytes >= kSmallBytes || stream_.buffered_bytes() >= kSmallBytes) {
+    admitted.memory = ReserveBatch(batch, bytes, within_slack);
+    if (admitted.memory == nullptr) return std::nullopt;
+  }
+  if (!ReserveCopy(kMessageOverheadBytes, within_slack)) return std::nullopt;
+  NoteQueued(response, bytes);
+  return admitted;
+}
+
+bool WatchOutput::IsWithinSlack(const watch::Response& response) const {
+  if (!response.is_live) return false;
+  if (revision_starts_.size() < kSlackRevisions || response.revision == last_revision_) return true;
+  return revision_starts_.front() + stream_.buffered_bytes() < queued_bytes_;
+}
+
+void WatchOutput::NoteQueued(const watch::Response& response, std::size_t bytes) {
+  if (stream_.buffered_bytes() < kSmallBytes) {
+    revision_starts_.clear();
+  } else if (response.revision != last_revision_) {
+    if (revision_starts_.size() == kSlackRevisions)
+      revision_starts_.erase(revision_starts_.begin());
+    revision_starts_.push_back(queued_bytes_);
+  }
+  last_revision_ = response.revision;
+  queued_bytes_ += bytes;
+}
+
+// Copies are reserved afterwards and together, which keeps the pool's lock off their path.
+bool WatchOutput::ReserveCopy(std::size_t bytes, bool within_slack) {
   unreserved_bytes_ = std::min(unreserved_bytes_, stream_.buffered_bytes());
   if (unreserved_bytes_ >= kSmallBytes) {
     // A short message takes about as much again in the queue.
-    const auto memory = ReserveBacklog(unreserved_bytes_ * (1 + stream_.memory_factor()));
+    const auto memory =
+        ReserveBacklog(unreserved_bytes_ * (1 + stream_.memory_factor()), within_slack);
     if (memory == nullptr) return false;
     stream_.Hold(memory);
     unreserved_bytes_ = 0;
@@ -45,35 +87,33 @@ bool WatchOutput::AdmitSmall(std::size_t bytes) {
   return true;
 }
 
-EventBatchPtr WatchOutput::AdmitLarge(const std::vector<watch::EventBytes>& events,
-                                      std::size_t bytes) {
-  if (!HasRoom()) return nullptr;
-  // A slow stream must not keep much of the memory that a fast one has reserved.
-  const bool shares =
-      stream_.memory_factor() == 1 && stream_.buffered_bytes() < context_.memory.watch_round_bytes;
-  if (EventBatchPtr shared = shares ? batches_.Find(events) : nullptr) {
-    granted_ = nullptr;
-    return shared;
-  }
-  budget::ReservationPtr memory = ReserveLarge(bytes);
-  if (memory == nullptr) return nullptr;
-  auto batch = std::make_shared<const EventBatch>(EventBatch{events, std::move(memory)});
-  batches_.Add(batch);
-  return batch;
-}
-
-budget::ReservationPtr WatchOutput::ReserveLarge(std::size_t bytes) {
-  if (granted_ != nullptr) return std::move(granted_);
+budget::ReservationPtr WatchOutput::ReserveBatch(const EventBatch& batch, std::size_t bytes,
+                                                 bool within_slack) {
   const std::size_t factor = stream_.memory_factor();
-  if (stream_.buffered_bytes() >= kSmallBytes) return ReserveBacklog(bytes * factor);
-  budget::ReservationPtr memory = context_.memory.watch_events->TryReserve(client_, bytes * factor);
-  // By the time of the grant, the watcher may be a whole round behind.
-  if (memory == nullptr) AwaitMemory(std::max(bytes, context_.memory.watch_round_bytes) * factor);
+  const auto id = factor == 1 ? std::optional(batch.id) : std::nullopt;
+  budget::ReservationPtr memory = id == last_batch_ ? last_batch_memory_.lock() : nullptr;
+  if (memory != nullptr) return memory;
+  if (granted_ != nullptr) {
+    memory =
+        context_.memory.watch_events->Shrink(std::exchange(granted_, nullptr), bytes * factor, id);
+  } else if (stream_.buffered_bytes() >= kSmallBytes || bytes < kSmallBytes) {
+    memory = ReserveBacklog(bytes * factor, within_slack, id);
+  } else {
+    memory = context_.memory.watch_events->TryReserve(client_, bytes * factor, id);
+    // By the time of the grant, the watcher may be a whole round behind.
+    if (memory == nullptr) AwaitMemory(std::max(bytes, context_.memory.watch_round_bytes) * factor);
+  }
+  last_batch_ = batch.id;
+  last_batch_memory_ = memory;
   return memory;
 }
 
-budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes) {
-  budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(client_, bytes);
+budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes, bool within_slack,
+                                                   std::optional<budget::SharedId> id) {
+  budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(client_, bytes, id);
+  budget::Pool& overflow = *context_.memory.write_responses;
+  if (memory == nullptr && within_slack && bytes <= overflow.capacity() / 2)
+    memory = overflow.TryReserve(client_, bytes, id);
   if (memory == nullptr) AwaitDrain(kSmallBytes);
   return memory;
 }

@@ -4,8 +4,12 @@
 //   little queued     reserves nothing      waits for the pool watch_events
 //   more queued       takes from watch_backlog, or waits until the client has read
 //
-// A large response that another stream has just reserved is shared. Watchers whose events are
-// refused hold only their position, and read the history when `resume` is called.
+// Watchers whose events are refused hold only their position, and read the history when `resume` is
+// called. A compaction may have removed it by then. So, as in etcd, a stream may have 128 unread
+// revisions of any size. If watch_backlog is too small for them, they take from write_responses.
+//
+// Every stream that sends a shared batch has its own reservation of the same bytes, which it
+// releases when its client has read them.
 //
 // Ownership: borrows its arguments. The owner must destroy it before it drops the stream.
 // Thread: the raft+apply loop.
@@ -13,12 +17,15 @@
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "server/api/context.h"
 #include "server/api/kv/event_batch.h"
+#include "server/watch/hub.h"
 
 namespace quorate::server::api {
 
@@ -27,29 +34,38 @@ class WatchOutput : public std::enable_shared_from_this<WatchOutput> {
   static constexpr std::size_t kSmallBytes = std::size_t{16} << 10U;
 
   // `awaits_drain` is set when Drained() must follow the stream's next OnDrained.
-  WatchOutput(const Context& context, rpc::Stream& stream, RecentBatches& batches,
-              std::atomic<bool>& awaits_drain, std::function<void()> resume);
+  WatchOutput(const Context& context, rpc::Stream& stream, std::atomic<bool>& awaits_drain,
+              std::function<void()> resume);
 
   void SetClient(budget::Client client) { client_ = client; }
 
-  // If one of these three refuses, `resume` follows.
+  // If one of these three refuses, `resume` follows. Otherwise the caller must send the response.
   bool HasRoom();
-  bool AdmitSmall(std::size_t bytes);
-  // The caller lets the stream hold the memory of the batch, and sends it.
-  EventBatchPtr AdmitLarge(const std::vector<watch::EventBytes>& events, std::size_t bytes);
+  bool AdmitCopy(const watch::Response& response, std::size_t bytes);
+  // The caller lets the stream hold `memory`, unless it is null, for each message.
+  struct Admitted {
+    budget::ReservationPtr memory;
+  };
+  std::optional<Admitted> AdmitBatch(const watch::Response& response, const EventBatch& batch,
+                                     std::size_t bytes);
 
   void Drained();
 
  private:
-  budget::ReservationPtr ReserveLarge(std::size_t bytes);
-  budget::ReservationPtr ReserveBacklog(std::size_t bytes);
+  // Whether the response is live, and etcd would still queue it.
+  bool IsWithinSlack(const watch::Response& response) const;
+  void NoteQueued(const watch::Response& response, std::size_t bytes);
+  bool ReserveCopy(std::size_t bytes, bool within_slack);
+  budget::ReservationPtr ReserveBatch(const EventBatch& batch, std::size_t bytes,
+                                      bool within_slack);
+  budget::ReservationPtr ReserveBacklog(std::size_t bytes, bool within_slack,
+                                        std::optional<budget::SharedId> id = std::nullopt);
   void AwaitDrain(std::size_t below_bytes);
   void AwaitMemory(std::size_t bytes);
   void Granted(const budget::ReservationPtr& memory);
 
   const Context& context_;
   rpc::Stream& stream_;
-  RecentBatches& batches_;
   std::atomic<bool>& awaits_drain_;
   const std::function<void()> resume_;
   budget::Client client_;
@@ -57,6 +73,13 @@ class WatchOutput : public std::enable_shared_from_this<WatchOutput> {
   std::size_t resume_below_bytes_ = 0;
   bool awaits_memory_ = false;
   budget::ReservationPtr granted_;  // for the next large response
+  // The other watchers of this stream usually get the same batch next.
+  budget::SharedId last_batch_ = 0;
+  std::weak_ptr<const budget::Reservation> last_batch_memory_;
+  // Where the latest revisions begin in queued_bytes_, since the stream last had little queued.
+  std::vector<std::uint64_t> revision_starts_;
+  Revision last_revision_;
+  std::uint64_t queued_bytes_ = 0;
 };
 
 }  // namespace quorate::server::api

@@ -81,7 +81,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   void Open(const State& state) {
     id_ = state.hub->Open(*this);
-    output_ = std::make_shared<WatchOutput>(state, *stream_, *batches_, was_full_,
+    output_ = std::make_shared<WatchOutput>(state, *stream_, was_full_,
                                             [&state, id = id_] { state.hub->Resume(id); });
     ScheduleProgress(state);
   }
@@ -132,16 +132,13 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     if (stream_ == nullptr) return true;
     std::size_t bytes = 0;
     for (const auto& event : response.events) bytes += event->size();
-    if (bytes >= WatchOutput::kSmallBytes) return OfferLarge(response, bytes);
-    std::string out = EncodeHead(response, /*more=*/false);
-    if (bytes > 0 && !output_->AdmitSmall(out.size() + bytes)) return false;
-    Count(response.events.size(), out.size() + bytes);
-    if (bytes > kAlwaysCopiedBytes && batches_->CountOffer(response.events) > kCopiesMax) {
-      const auto batch = std::make_shared<const EventBatch>(EventBatch{response.events, nullptr});
-      const auto message = MakeEventMessage(std::move(out), batch, batch->events);
-      stream_->SendPart(message->size(), message);
-      return true;
+    if (bytes >= WatchOutput::kSmallBytes ||
+        (bytes > kAlwaysCopiedBytes && batches_->CountOffer(response.events) > kCopiesMax)) {
+      return OfferShared(response, bytes);
     }
+    std::string out = EncodeHead(response, /*more=*/false);
+    if (bytes > 0 && !output_->AdmitCopy(response, out.size() + bytes)) return false;
+    Count(response.events.size(), out.size() + bytes);
     out.reserve(out.size() + bytes);
     for (const auto& event : response.events) out += *event;
     stream_->Send(std::move(out));
@@ -166,9 +163,10 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     state.hub->Create(id_, FromProto(request));
   }
 
-  bool OfferLarge(const watch::Response& response, std::size_t total_bytes) {
-    const EventBatchPtr batch = output_->AdmitLarge(response.events, total_bytes);
-    if (batch == nullptr) return false;
+  bool OfferShared(const watch::Response& response, std::size_t total_bytes) {
+    const EventBatchPtr batch = batches_->FindOrAdd(response.events);
+    const auto admitted = output_->AdmitBatch(response, *batch, total_bytes);
+    if (!admitted) return false;
     const std::size_t limit = response.fragment_allowed
                                   ? context_.limits.request_bytes_max + kFragmentOverhead
                                   : SIZE_MAX;
@@ -181,7 +179,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
       const auto message =
           MakeEventMessage(EncodeHead(response, count < rest.size()), batch, rest.first(count));
       Count(count, message->size());
-      stream_->Hold(batch->memory);
+      if (admitted->memory != nullptr) stream_->Hold(admitted->memory);
       stream_->SendPart(message->size(), message);
       rest = rest.subspan(count);
     }

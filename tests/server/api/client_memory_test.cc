@@ -1,118 +1,10 @@
 // Writes, reads and watches of a member with a memory limit of 64 MiB.
-#include "server/budget/client_memory.h"
-
-#include <algorithm>
 #include <vector>
 
-#include "tests/server/api/whole_member.h"
+#include "tests/server/api/client_memory_fixture.h"
 
 namespace quorate::server::api {
 namespace {
-
-// A watcher that reads only when the test says so.
-class SlowWatcher final : public ClientStream {
- public:
-  SlowWatcher() : ClientStream("/etcdserverpb.Watch/Watch") {}
-  void OnDrained(std::function<void()> drained) override { on_drained = std::move(drained); }
-  void Hold(const budget::ReservationPtr& memory) override { held_.push_back(memory); }
-  void SendPart(std::size_t /*total*/, const std::shared_ptr<ByteSource>& message) override {
-    held_.push_back(message);
-    Send(message->ReadAll());
-  }
-  std::size_t buffered_bytes() const override {
-    std::size_t bytes = 0;
-    for (const std::string& message : sent) bytes += message.size();
-    return bytes;
-  }
-  void ReadAll() {
-    for (const std::string& message : std::exchange(sent, {})) {
-      etcdserverpb::WatchResponse response;
-      ASSERT_TRUE(response.ParseFromString(message));
-      for (const auto& event : response.events()) ASSERT_EQ(event.kv().version(), ++events);
-    }
-    held_.clear();
-    on_drained();
-  }
-
-  std::function<void()> on_drained;
-  int events = 0;
-
- private:
-  std::vector<std::shared_ptr<const void>> held_;
-};
-
-class ClientMemoryTest : public testing::Test {
- protected:
-  ClientMemoryTest() { member_.context.memory = memory_; }
-  void TearDown() override {
-    for (const auto& watcher : watchers_) watcher->on_cancel();
-    member_.node.Run();
-  }
-
-  std::shared_ptr<TestCall> Put(const std::string& key, std::size_t bytes) const {
-    etcdserverpb::PutRequest put;
-    put.set_key(key);
-    put.set_value(std::string(bytes, 'v'));
-    return CallMethod(member_.router, "/etcdserverpb.KV/Put", put.SerializeAsString());
-  }
-  void Fill(std::size_t megabytes, std::size_t value_bytes = 500'000) const {
-    for (std::size_t i = 0; i < megabytes * 1'000'000 / value_bytes; ++i)
-      Put("k" + std::to_string(i), value_bytes);
-  }
-  void DeleteAndCompact(const std::string& key, const std::string& end) {
-    etcdserverpb::DeleteRangeRequest deletion;
-    deletion.set_key(key);
-    deletion.set_range_end(end);
-    ASSERT_EQ(member_.Call("/etcdserverpb.KV/DeleteRange", deletion), "ok");
-    etcdserverpb::CompactionRequest compaction;
-    compaction.set_revision(member_.context.store->revision().value);
-    ASSERT_EQ(member_.Call("/etcdserverpb.KV/Compact", compaction), "ok");
-    member_.environment.RunLater();
-    member_.node.Run();
-    Put("x", 0);  // this node compacts after each entry
-  }
-  std::shared_ptr<TestCall> Range(const std::string& key, const std::string& end,
-                                  const std::string& address = "10.0.0.7:1",
-                                  bool by_value = false) {
-    etcdserverpb::RangeRequest request;
-    request.set_key(key);
-    request.set_range_end(end);
-    if (by_value) request.set_sort_target(etcdserverpb::RangeRequest::VALUE);
-    auto call = CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
-    call->address = address;
-    call->stalled = true;
-    member_.node.Run();
-    return call;
-  }
-  void ReadToEnd(TestCall& call) {
-    while (!call.unread.empty()) {
-      call.unread.clear();
-      member_.node.Run();
-    }
-    call.held.reset();
-    member_.node.Run();
-  }
-  SlowWatcher& Watch(const std::string& key) {
-    const auto& watcher = watchers_.emplace_back(std::make_shared<SlowWatcher>());
-    member_.router.FindMethod(watcher->path())->second.streaming(watcher);
-    etcdserverpb::WatchRequest request;
-    request.mutable_create_request()->set_key(key);
-    watcher->on_message(request.SerializeAsString());
-    member_.node.Run();
-    return *watcher;
-  }
-  int ReadToEnd(SlowWatcher& watcher) {
-    while (!watcher.sent.empty()) {
-      watcher.ReadAll();
-      member_.node.Run();
-    }
-    return watcher.events;
-  }
-
-  const budget::ClientMemory memory_{64U << 20U};
-  WholeMember member_;
-  std::vector<std::shared_ptr<SlowWatcher>> watchers_;
-};
 
 TEST_F(ClientMemoryTest, LargeWritesWaitWhileSmallOnesPassAndCancelledOnesAreNotProposed) {
   auto in_flight = Exhaust(*memory_.large_writes);
@@ -139,10 +31,8 @@ TEST_F(ClientMemoryTest, ListsRunAtThePaceOfTheirClientAndItsOtherConnectionsPas
   ReadToEnd(*bystander);
   EXPECT_TRUE(bystander->reply);
   Put("k1", 0);
-  for (const auto& list : lists) {
-    ReadToEnd(*list);
-    EXPECT_GT(list->reply.value_or("").size(), 6'000'000U);
-  }
+  ReadAllToEnd(lists);
+  for (const auto& list : lists) EXPECT_GT(list->reply.value_or("").size(), 6'000'000U);
   EXPECT_EQ(memory_.large_reads->usage().reserved_bytes, 0U);
   EXPECT_TRUE(member_.context.store->idle());
 }
@@ -237,14 +127,16 @@ TEST_F(ClientMemoryTest, ASlowReaderOfASortedListDoesNotHoldUpOtherSorts) {
 // Each stream queued 4 MiB of copies, so 200 of them got a member with 512 MiB killed.
 TEST_F(ClientMemoryTest, WatchersThatDoNotReadQueueLittleAndMissNothing) {
   for (int i = 0; i < 50; ++i) Watch("a");
-  SlowWatcher& healthy = Watch("a");
+  SlowWatcher& healthy = Watch("a", "10.0.0.7:2");
   for (int i = 1; i <= 100; ++i) {
     Put("a", 10'000);
     ASSERT_EQ(ReadToEnd(healthy), i);
   }
-  std::size_t queued = 0;
-  for (const auto& watcher : watchers_) queued += watcher->buffered_bytes();
-  EXPECT_LT(queued, 2U << 20U);
+  // All but the first 16 streams share their events.
+  std::size_t copied = 0;
+  for (std::size_t i = 0; i < 16; ++i) copied += watchers_[i]->buffered_bytes();
+  EXPECT_LT(copied, 2U << 20U);
+  EXPECT_LT(memory_.write_responses->usage().reserved_bytes, 3U << 20U);
   for (const auto& watcher : watchers_) EXPECT_EQ(ReadToEnd(*watcher), 100);
 }
 

@@ -38,6 +38,9 @@ TEST(MemberBudgetTest, AllSharesTogetherAreLessThanTheLimit) {
     for (const auto& [name, pool] : budget.clients.pools()) bytes += pool->capacity();
     EXPECT_LE(bytes, limit / 10 * 9);
     EXPECT_LT(bytes + budget.log_bytes, limit) << "while a snapshot is sent";
+    const std::uint64_t overflow =
+        (budget.clients.open_calls->capacity() / 2) + budget.clients.write_responses->capacity();
+    EXPECT_LE(bytes + overflow, limit / 100 * 108) << "the ceiling that overload.md states";
     EXPECT_GE(budget.write_buffer_bytes, kBudgetMebibyte);  // the database refuses less
   }
 }

@@ -47,7 +47,7 @@ class LargeResponseTest : public testing::Test {
     for (bool done = false; !done;) {
       mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
       const ResponseTask::Next next = TRY(response.Advance(budget));
-      if (next == ResponseTask::Next::kReserveWindow) response.WriteInParts(1U << 20U);
+      if (next == ResponseTask::Next::kReserveOutput) response.WriteInParts();
       done = next == ResponseTask::Next::kSendLast;
       if (!done && next != ResponseTask::Next::kSendPart) continue;
       after_part();
