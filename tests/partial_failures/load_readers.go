@@ -129,3 +129,18 @@ func (c pausingConn) Read(buffer []byte) (int, error) {
 	c.received.Add(int64(size))
 	return size, err
 }
+
+func besideSlowReaders(count int, minimumBytes int64, bystander memberStep) memberStep {
+	for range count {
+		bystander = besideSlowReader(openGRPCList, minimumBytes, bystander)
+	}
+	return bystander
+}
+
+// putLargeListedValue adds a last key of 1 MB to listPrefix.
+func putLargeListedValue(r *run) error {
+	return retry(r.ctx, func(ctx context.Context) error {
+		_, err := r.admin.Put(ctx, listPrefix+"z", string(randomValue(MB)))
+		return err
+	})
+}

@@ -7,6 +7,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+
+	"quorate.dev/tests/partial_failures/cluster"
 )
 
 const fromNow, fromFirstRevision = 0, 1
@@ -53,4 +55,37 @@ func openWatch(ctx context.Context, conn *greedyConn, startRevision int64) (pb.W
 		return nil, fmt.Errorf("the watch was not created: %s", response.CancelReason)
 	}
 	return stream, err
+}
+
+// compactBeforeWatcherReads puts 30 values of 500 kB and compacts them. Only then does their watcher begin to read.
+func compactBeforeWatcherReads(r *run, member *cluster.Member) error {
+	const puts = 30
+	conn := r.newGreedyConn(member, grpc.WithStaticStreamWindowSize(stuckWindowBytes))
+	stream, err := openWatch(r.ctx, conn, fromNow)
+	if err != nil {
+		return err
+	}
+	var revision int64
+	for range puts {
+		response, err := r.admin.Put(r.ctx, writePrefix, string(randomValue(500*kB)))
+		if err != nil {
+			return err
+		}
+		revision = response.Header.Revision
+	}
+	if err := r.awaitWatches(revision); err != nil {
+		return err
+	}
+	r.compact(revision)
+	for events := r.addGoal("events", puts); events.Load() < puts; {
+		response, err := stream.Recv()
+		if err != nil {
+			return fmt.Errorf("a client that reads lost its watch: %w", err)
+		}
+		if response.Canceled {
+			return fmt.Errorf("the watch was canceled after %d of %d events", events.Load(), puts)
+		}
+		events.Add(int64(len(response.Events)))
+	}
+	return nil
 }

@@ -24,6 +24,27 @@ var bystanderScenarios = []scenario{
 		load:        []step{on(leader, besideSlowReader(openGRPCList, 40*MB, rewriteAndCompact))},
 	},
 	{
+		name:        "slow-crowd",
+		description: "16 clients list 10 MB with one value of 1 MB at 500 kB/s, while another at their address lists 500 kB",
+		members:     1,
+		prepare:     []step{fill(listPrefix, 10*MB), putLargeListedValue, fill(pagePrefix, pageBytes)},
+		load:        []step{on(leader, besideSlowReaders(16, 11*MB, listPages(greedyHost)))},
+	},
+	{
+		name:        "slow-crowd-compaction",
+		description: "the same clients, while another writes and compacts 150 MB in a database of 100 MiB",
+		members:     1,
+		quotaBytes:  100 * MiB,
+		prepare:     []step{fill(listPrefix, 10*MB), putLargeListedValue},
+		load:        []step{on(leader, besideSlowReaders(16, 11*MB, rewriteAndCompact))},
+	},
+	{
+		name:        "slow-watch-compaction",
+		description: "a compaction removes 15 MB of events that their watcher has not read yet",
+		members:     1,
+		load:        []step{on(leader, compactBeforeWatcherReads)},
+	},
+	{
 		name:        "slow-json-list",
 		description: "a client lists 25 MB as JSON at 500 kB/s, while another lists 500 kB",
 		members:     1,
