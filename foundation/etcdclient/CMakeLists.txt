@@ -1,5 +1,5 @@
 quorate_library(etcdclient
   SOURCES connection.cc credentials.cc endpoint.cc grpc_client.cc grpc_stream.cc handshake.cc held_lease.cc pipeline.cc
-    queue.cc renewal.cc retry.cc snapshot.cc typed.cc watch.cc
+    queue.cc renewal.cc retry.cc round.cc snapshot.cc typed.cc watch.cc
   USES base proto tls
   LINKS vendor::grpc)

@@ -131,19 +131,26 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
   Error last{Code::kUnavailable, "no endpoint was tried"};
   bool tried = false;
   for (milliseconds pause = kPauseFirst;; pause = std::min(pause * 2, kPauseMax)) {
-    const std::size_t first = pinned ? 0 : preferred_->load() % candidates.size();
-    for (std::size_t i = 0; i < candidates.size();) {
-      const std::size_t index = (first + i) % candidates.size();
+    Round round = MakeRound(candidates, pinned ? 0 : preferred_->load());
+    const Deadline dialing(std::max(options_.dial_timeout, milliseconds(1)));
+    // After a failure, endpoints that are still connecting are left to the next round, if there is
+    // one. A silent one would otherwise delay the retry on a member that has recovered meanwhile.
+    for (bool waits = true; !round.empty();) {
+      const milliseconds patience = waits ? dialing.Left(options_.dial_timeout) : milliseconds(0);
+      const Round::Choice choice = round.Await(deadline.Left(patience));
+      const std::size_t index = choice.index;
+      if (!waits && choice.connected == Connected::kPending) {
+        round.Remove(index);
+        continue;
+      }
+      if (!pinned) *preferred_ = index;
       bool sent = false;
       const auto avoid = [preferred = preferred_, pinned, index, count = candidates.size()] {
         std::size_t expected = index;
         if (!pinned) preferred->compare_exchange_strong(expected, (index + 1) % count);
       };
-      Status done = TryOne(candidates[index], deadline, avoid, sent, attempt);
-      if (done.ok()) {
-        if (!pinned) *preferred_ = index;
-        return {};
-      }
+      Status done = TryOne(candidates[index], choice.connected, deadline, avoid, sent, attempt);
+      if (done.ok()) return {};
       const Code code = done.error().code;
       if (code == Code::kUnavailable || code == Code::kDeadlineExceeded) avoid();
       // If the deadline has cut off a further attempt, the error of the one before says more. But a
@@ -165,7 +172,8 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
         continue;
       }
       if (deadline.Passed()) break;
-      ++i;
+      round.Remove(index);
+      waits = options.one_round;
     }
     if (options.one_round) {
       if (!method.repeatable) last.reason = kReasonNotSent;  // Decide gives up on one that was sent
@@ -177,11 +185,10 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
   return TimedOut(last);
 }
 
-Status GrpcClient::TryOne(const std::string& endpoint, const Deadline& deadline,
-                          const std::function<void()>& avoid, bool& sent,
+Status GrpcClient::TryOne(const std::string& endpoint, Connected connected,
+                          const Deadline& deadline, const std::function<void()>& avoid, bool& sent,
                           const std::function<Status(const Attempt&)>& attempt) {
   const Attempt here{TRY(ChannelFor(endpoint)), deadline, avoid};
-  const Connected connected = AwaitConnection(*here.channel, deadline.Left(options_.dial_timeout));
   if (connected == Connected::kPending) {
     return Error{Code::kUnavailable, endpoint + ": no connection within the dial timeout"};
   }
@@ -208,6 +215,16 @@ Result<std::shared_ptr<grpc::Channel>> GrpcClient::ChannelFor(const std::string&
     channel = std::move(made).value();
   }
   return channel;
+}
+
+// TryOne reports an endpoint for which no channel can be made, if the call gets that far.
+Round GrpcClient::MakeRound(const std::vector<std::string>& endpoints, std::size_t preferred) {
+  std::vector<std::shared_ptr<grpc::Channel>> channels;
+  for (const std::string& endpoint : endpoints) {
+    auto channel = ChannelFor(endpoint);
+    channels.push_back(channel.ok() ? std::move(channel).value() : nullptr);
+  }
+  return {std::move(channels), preferred};
 }
 
 Status GrpcClient::CallOnce(const Attempt& attempt, const Method& method, const Metadata& metadata,

@@ -13,6 +13,7 @@
 #include "foundation/base/mutex.h"
 #include "foundation/etcdclient/client.h"
 #include "foundation/etcdclient/grpc_stream.h"
+#include "foundation/etcdclient/round.h"
 
 namespace quorate::etcdclient {
 
@@ -36,12 +37,13 @@ class GrpcClient final : public Client {
   struct Question;
 
   Result<std::shared_ptr<grpc::Channel>> ChannelFor(const std::string& endpoint);
+  Round MakeRound(const std::vector<std::string>& endpoints, std::size_t preferred);
   // Runs `attempt` on one endpoint after another, until it succeeds or must not be tried again.
   Status TryEndpoints(const Method& method, const CallOptions& options,
                       const std::function<Status(const Attempt&)>& attempt);
-  // Tries one endpoint: connects, gets a token if needed, and runs `attempt`. Sets `sent` if the
-  // request may have arrived.
-  Status TryOne(const std::string& endpoint, const Deadline& deadline,
+  // Tries one endpoint: gets a token if needed, and runs `attempt`. Sets `sent` if the request may
+  // have arrived.
+  Status TryOne(const std::string& endpoint, Connected connected, const Deadline& deadline,
                 const std::function<void()>& avoid, bool& sent,
                 const std::function<Status(const Attempt&)>& attempt);
   Status CallOnce(const Attempt& attempt, const Method& method, const Metadata& metadata,

@@ -12,6 +12,7 @@
 #include "foundation/etcdclient/client.h"
 #include "foundation/etcdclient/snapshot.h"
 #include "foundation/etcdclient/watch.h"
+#include "tests/foundation/net/greeter.h"
 #include "tests/peers/etcd.h"
 #include "tests/peers/minio.h"
 #include "tests/support/wait.h"
@@ -205,6 +206,21 @@ TEST_F(LiveTest, FailsOverToAnEndpointThatLives) {
   EXPECT_LT(std::chrono::steady_clock::now() - begin, seconds(20)) << "a refusal is no timeout";
 }
 
+// Regression: the endpoints were dialed one after another, so the first used up the call's time.
+TEST_F(LiveTest, ASilentEndpointDoesNotHoldUpTheOthers) {
+  const net::Greeter silent("");
+  etcdserverpb::PutRequest request;
+  request.set_key("k");
+  for (const bool one_round : {false, true}) {
+    const auto client = MakeClient({.endpoints = {silent.address(), etcd_->endpoint()},
+                                    .dial_timeout = seconds(600),
+                                    .call_timeout = seconds(20)})
+                            .value();
+    const auto put = client->Put(request, {.one_round = one_round});
+    EXPECT_TRUE(put.ok()) << put.error().message;
+  }
+}
+
 TEST_F(LiveTest, LeavesAMemberThatStopsResponding) {
   const test::ScratchDirectory scratch;
   const std::string url = "http://127.0.0.1:" + std::to_string(test::FreePort());
@@ -213,11 +229,15 @@ TEST_F(LiveTest, LeavesAMemberThatStopsResponding) {
        "--advertise-client-urls=" + url, "--listen-peer-urls=http://127.0.0.1:0"},
       scratch.path() + "/log");
   ASSERT_TRUE(client_->MemberList(true, {.endpoint = url, .timeout = seconds(30)}).ok());
-  const Options both{.endpoints = {url, etcd_->endpoint()}, .dial_timeout = seconds(20)};
-  const auto renewing = MakeClient(both).value();
-  const auto listing = MakeClient(both).value();
-  ASSERT_TRUE(renewing->LeaseKeepAlive(LeaseId{1}).ok());
-  ASSERT_TRUE(listing->MemberList(false).ok());
+  const net::Greeter silent("");  // is skipped, and must not pin the client to the next endpoint
+  const Options only_frozen{.endpoints = {url}, .dial_timeout = seconds(20)};
+  const auto renewing = MakeClient(only_frozen).value();
+  const auto listing = MakeClient(only_frozen).value();
+  for (Client* client : {renewing.get(), listing.get()}) {
+    ASSERT_TRUE(client->MemberList(false).ok());
+    client->SetEndpoints({silent.address(), url, etcd_->endpoint()});
+    ASSERT_TRUE(client->MemberList(false, {.endpoint = etcd_->endpoint()}).ok());
+  }
   frozen.Signal(SIGSTOP);
 
   // The signal takes a moment.

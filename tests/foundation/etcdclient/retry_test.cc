@@ -7,6 +7,7 @@
 
 #include "foundation/etcdclient/client.h"
 #include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/outage.h"
 #include "tests/foundation/net/greeter.h"
 
 namespace quorate::etcdclient {
@@ -62,6 +63,20 @@ TEST(RetryTest, OneRoundOverDeadEndpointsEndsAtOnceAndNamesWhy) {
   ASSERT_FALSE(answer.ok());
   EXPECT_EQ(answer.error().code, Code::kUnavailable);
   EXPECT_THAT(answer.error().message, testing::HasSubstr("127.0.0.1:2: failed to connect"));
+  EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(2));
+}
+
+TEST(RetryTest, OneRoundOverSilentEndpointsTakesOneDialTimeoutAndSendsNothing) {
+  const net::Greeter silent("");
+  const net::Greeter other("");
+  const auto client = MakeClient(
+      {.endpoints = {silent.address(), other.address()}, .dial_timeout = std::chrono::seconds(1)});
+  ASSERT_TRUE(client.ok());
+  const auto begin = std::chrono::steady_clock::now();
+  const auto answer = (*client)->Put({}, {.one_round = true});
+  ASSERT_FALSE(answer.ok());
+  EXPECT_EQ(answer.error().code, Code::kUnavailable);
+  EXPECT_EQ(answer.error().reason, kReasonNotSent);
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(2));
 }
 

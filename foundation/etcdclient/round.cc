@@ -1,0 +1,52 @@
+#include "foundation/etcdclient/round.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace quorate::etcdclient {
+namespace {
+
+constexpr std::chrono::milliseconds kHeadStart{50};
+// gRPC cannot cancel a wait for a channel's state, so it cannot wait for one of several channels.
+constexpr std::chrono::milliseconds kPollInterval{10};
+
+}  // namespace
+
+Round::Round(std::vector<std::shared_ptr<grpc::Channel>> channels, std::size_t preferred)
+    : channels_(std::move(channels)) {
+  for (std::size_t i = 0; i < channels_.size(); ++i) {
+    left_.push_back((preferred + i) % channels_.size());
+  }
+}
+
+Round::Choice Round::Await(std::chrono::milliseconds timeout) const {
+  using std::chrono::milliseconds;
+  if (left_.size() == 1) return Poll(timeout);
+  const auto begin = std::chrono::steady_clock::now();
+  for (milliseconds wait = std::min(timeout, kHeadStart);;) {
+    const Choice choice = Poll(wait);
+    const auto spent = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - begin);
+    if (choice.connected != Connected::kPending || spent >= timeout) return choice;
+    wait = std::min(timeout - spent, kPollInterval);
+  }
+}
+
+void Round::Remove(std::size_t index) {
+  std::erase(left_, index);
+}
+
+Round::Choice Round::Poll(std::chrono::milliseconds wait) const {
+  std::optional<std::size_t> pending;
+  for (const std::size_t index : left_) {
+    if (channels_[index] == nullptr) continue;
+    const Connected connected =
+        AwaitConnection(*channels_[index], pending ? std::chrono::milliseconds(0) : wait);
+    if (connected == Connected::kYes) return {index, connected};
+    if (connected == Connected::kPending && !pending) pending = index;
+  }
+  if (pending) return {*pending, Connected::kPending};
+  return {left_.front(), Connected::kRefused};
+}
+
+}  // namespace quorate::etcdclient
