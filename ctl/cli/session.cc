@@ -79,7 +79,9 @@ Result<etcdclient::Client*> Session::Client() {
     auto options = TRY(ClientOptions());
     auto client = doors_.connect ? doors_.connect(options) : nullptr;
     if (client == nullptr) client = TRY(etcdclient::MakeClient(std::move(options)));
-    const auto logged_in = client->LogIn({});
+    // etcdctl waits for its login as long as the dial timeout says.
+    const auto logged_in =
+        client->LogIn({.timeout = std::max(CommandTimeout(), Milliseconds(flags_.dial_timeout))});
     if (!logged_in.ok()) {
       return Error{Code::kUnauthenticated, Exit::Failed(logged_in.error()).text};
     }

@@ -1,3 +1,4 @@
+#include <future>
 #include <memory>
 #include <ostream>
 
@@ -15,6 +16,18 @@ struct EndpointFlags {
   std::int64_t rev = 0;
 };
 
+// Runs ask(endpoint) for all endpoints at once, so that members that are down cost one timeout
+// together.
+template <typename Ask>
+auto AskAll(const std::vector<std::string>& endpoints, const Ask& ask) {
+  std::vector<std::future<decltype(ask(endpoints.front()))>> answers;
+  answers.reserve(endpoints.size());
+  for (const std::string& endpoint : endpoints) {
+    answers.push_back(std::async(std::launch::async, ask, endpoint));
+  }
+  return answers;
+}
+
 // Returns the reason why a member that answers is still not healthy; empty: there is none.
 std::string ActiveAlarms(etcdclient::Client& client, const etcdclient::CallOptions& options) {
   const auto alarms = client.AlarmList(options);
@@ -31,7 +44,7 @@ std::string ActiveAlarms(etcdclient::Client& client, const etcdclient::CallOptio
 
 output::EndpointHealth CheckHealth(cli::Session& session, etcdclient::Client& client,
                                    const std::string& endpoint) {
-  const etcdclient::CallOptions here{.endpoint = endpoint, .one_round = true};
+  const etcdclient::CallOptions here{.endpoint = endpoint};
   const auto begin = session.clock().Now();
   // Any linearizable read will do, because it needs a quorum. "Permission denied" counts as an
   // answer too.
@@ -58,10 +71,12 @@ cli::Exit Health(cli::Session& session, const EndpointFlags& flags) {
   const bool simple = session.style().format == output::Format::kSimple;
   std::vector<output::EndpointHealth> rows;
   bool all_healthy = true;
-  for (const auto& endpoint : *endpoints) {
-    rows.push_back(
-        refused ? output::EndpointHealth{.endpoint = endpoint, .error = client.error().message}
-                : CheckHealth(session, **client, endpoint));
+  const auto check = [&](const std::string& endpoint) {
+    return refused ? output::EndpointHealth{.endpoint = endpoint, .error = client.error().message}
+                   : CheckHealth(session, **client, endpoint);
+  };
+  for (auto& answer : AskAll(*endpoints, check)) {
+    rows.push_back(answer.get());
     all_healthy = all_healthy && rows.back().healthy;
     if (!simple) continue;
     const auto line = output::PrintHealth(session.style(), {rows.back()});
@@ -81,8 +96,11 @@ cli::Exit Statuses(cli::Session& session, const EndpointFlags& flags) {
   if (!endpoints.ok()) return cli::Exit::Failed(endpoints.error());
   std::vector<output::EndpointStatus> rows;
   cli::Exit exit;
-  for (const auto& endpoint : *endpoints) {
-    auto status = (*client)->StatusOf(endpoint, {.one_round = true});
+  auto answers = AskAll(*endpoints,
+                        [&](const std::string& endpoint) { return (*client)->StatusOf(endpoint); });
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const std::string& endpoint = (*endpoints)[i];
+    auto status = answers[i].get();
     if (status.ok()) {
       rows.push_back({endpoint, std::move(status).value()});
       continue;
@@ -103,7 +121,7 @@ cli::Exit Hashes(cli::Session& session, const EndpointFlags& flags) {
   std::vector<output::EndpointHash> rows;
   cli::Exit exit;
   for (const auto& endpoint : *endpoints) {
-    auto hash = (*client)->HashKv(endpoint, Revision{flags.rev}, {.one_round = true});
+    auto hash = (*client)->HashKv(endpoint, Revision{flags.rev});
     if (hash.ok()) {
       rows.push_back({endpoint, std::move(hash).value()});
       continue;

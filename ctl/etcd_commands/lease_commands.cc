@@ -96,8 +96,13 @@ cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, Le
   std::chrono::milliseconds pause(2000);
   std::optional<io::Clock::Instant> renewed;
   std::chrono::seconds ttl(0);
+  // etcdctl waits for the first renewal as long as the dial timeout says.
+  const auto first_timeout =
+      std::max(session.CommandTimeout(),
+               std::chrono::ceil<std::chrono::milliseconds>(session.flags().dial_timeout));
   while (!renewed || session.clock().Now() - *renewed < ttl) {
-    auto stream = client.Open(etcdclient::kLeaseKeepAlive, {});
+    auto stream = client.Open(etcdclient::kLeaseKeepAlive,
+                              {.timeout = renewed ? session.CommandTimeout() : first_timeout});
     if (!stream.ok() && (!renewed || !etcdclient::IsOutage(stream.error()))) {
       return cli::Exit::Failed(stream.error());
     }

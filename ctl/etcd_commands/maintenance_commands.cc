@@ -42,7 +42,7 @@ cli::Exit MoveLeader(cli::Session& session, const MaintenanceFlags& flags) {
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
   for (const auto& endpoint : session.Endpoints()) {
-    const auto status = (*client)->StatusOf(endpoint, {.one_round = true});
+    const auto status = (*client)->StatusOf(endpoint);
     if (!status.ok()) return cli::Exit::Failed(status.error());
     if (status->leader() != status->header().member_id()) continue;
     const auto moved = (*client)->MoveLeader(endpoint, MemberId{*target});

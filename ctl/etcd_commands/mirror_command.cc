@@ -5,6 +5,7 @@
 #include "ctl/cli/session.h"
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/etcd_commands/operations.h"
+#include "ctl/etcd_commands/wait_for_cluster.h"
 #include "ctl/output/text.h"
 #include "foundation/base/strings.h"
 #include "foundation/etcdclient/outage.h"
@@ -75,10 +76,8 @@ class Mirror {
     return {};
   }
 
-  // Only the first call fails if the source is unreachable, because its address may be wrong.
   template <typename Call>
   auto CallSource(const Call& call) {
-    if (!std::exchange(started_, true)) return call();
     return etcdclient::RepeatDuringOutage([this] { return CheckSignals(); }, call);
   }
 
@@ -176,7 +175,6 @@ class Mirror {
   etcdclient::Client& from_;
   etcdclient::Client& to_;
   const MirrorFlags& flags_;
-  bool started_ = false;
   TxnRequest batch_;
   std::int64_t total_ = 0;  // how many keys were put or deleted
   io::Clock::Instant told_;
@@ -199,6 +197,7 @@ cli::Exit MakeMirror(cli::Session& session, MirrorFlags flags) {
   other.flags() = DestinationFlags(session, flags);
   const auto to = other.Client();
   if (!to.ok()) return cli::Exit::SetupFailed(to.error());
+  WaitForCluster(session, **from);
   const Status done = Mirror(session, **from, **to, flags).Run();
   return done.ok() ? cli::Exit::Ok() : cli::Exit::Failed(done.error());
 }

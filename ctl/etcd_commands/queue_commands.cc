@@ -3,6 +3,7 @@
 
 #include "ctl/cli/session.h"
 #include "ctl/etcd_commands/commands.h"
+#include "ctl/etcd_commands/wait_for_cluster.h"
 #include "ctl/output/print.h"
 #include "foundation/etcdclient/held_lease.h"
 #include "foundation/etcdclient/outage.h"
@@ -99,6 +100,7 @@ cli::Exit Lock(cli::Session& session, const QueueFlags& flags) {
   if (flags.ttl <= 0) return cli::Exit::BadArguments("--ttl must be a number of seconds above 0");
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
+  WaitForCluster(session, **client);
   session.CatchSignals();  // from here on a signal gives up the lock
   auto turn = AwaitTurn(session, **client, flags.words[0], "", std::chrono::seconds(flags.ttl));
   if (!turn.ok()) return cli::Exit::Failed(turn.error());
@@ -136,6 +138,7 @@ cli::Exit Elect(cli::Session& session, const QueueFlags& flags) {
   if (words == 2 && flags.listen) return cli::Exit::BadArguments("proposal given but -l is set");
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
+  WaitForCluster(session, **client);
   session.CatchSignals();
   if (flags.listen) return Observe(session, **client, flags.words[0]);
   auto turn = AwaitTurn(session, **client, flags.words[0], flags.words[1], kElectionTtl);

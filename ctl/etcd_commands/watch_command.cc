@@ -9,6 +9,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/etcd_commands/operations.h"
 #include "ctl/etcd_commands/txn_text.h"
+#include "ctl/etcd_commands/wait_for_cluster.h"
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
 #include "foundation/base/mutex.h"
@@ -111,7 +112,8 @@ cli::Exit WatchOne(cli::Session& session, const WatchFlags& flags) {
   if (!request.ok()) return cli::Exit::BadArguments(request.error().message);
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  auto watch = etcdclient::Watch::Start(**client, *request);
+  auto watch =
+      RepeatUntilAnswered(session, [&] { return etcdclient::Watch::Start(**client, *request); });
   if (!watch.ok()) return cli::Exit::Failed(watch.error());
   while (true) {
     const auto next = (*watch)->Next(std::nullopt);
@@ -154,7 +156,8 @@ class Watchers {
   Status Add(std::vector<std::string> command, const etcdserverpb::WatchCreateRequest& request) {
     auto one = std::make_unique<One>();
     one->command = std::move(command);
-    one->watch = TRY(etcdclient::Watch::Start(client_, request));
+    one->watch = TRY(
+        RepeatUntilAnswered(session_, [&] { return etcdclient::Watch::Start(client_, request); }));
     one->thread = std::thread([this, &one = *one] { Follow(one); });
     all_.push_back(std::move(one));
     return {};

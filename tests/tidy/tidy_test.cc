@@ -142,6 +142,7 @@ TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
 bool TouchesTheWorld(const File& file) {
   const std::string path = file.path.string();
   if (path == "operator/runtime/control_loops.cc" || path == "ctl/etcd_commands/watch_command.cc" ||
+      path == "ctl/etcd_commands/endpoint_commands.cc" ||
       path.starts_with("server/storage/reclaimer.") ||
       path.starts_with("backup/codec/read_ahead.") ||
       path.starts_with("backup/codec/pipeline_stage.") ||
