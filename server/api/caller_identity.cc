@@ -72,6 +72,14 @@ Status CheckAuthenticated(const Context& context, const rpc::Call& call) {
   return context.tokens->CheckUser(TRY(Identify(context, call)));
 }
 
+Status CheckKnownClient(const Context& context, const rpc::Call& call) {
+  if (!context.tokens->enabled()) return {};
+  const auth::Caller caller = TRY(Identify(context, call));
+  const auth::Credentials credentials = CredentialsOf(context, call);
+  if (credentials.common_name && !credentials.token) return {};
+  return context.tokens->CheckUser(caller);
+}
+
 Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
                                  const Result<auth::Caller>& known, auth::Access access,
                                  std::span<const LeaseId> leases) {

@@ -43,6 +43,9 @@ std::string FindUser(const Context& context, std::string_view token,
 
 // Whether the call names a user that exists.
 Status CheckAuthenticated(const Context& context, const rpc::Call& call);
+// The same, but a call without a token needs only a verified certificate, whatever its name. Probes
+// use the member's own certificate, and Patroni lists the members before it logs in.
+Status CheckKnownClient(const Context& context, const rpc::Call& call);
 
 // Whether the caller may read, or write, every key of these leases. `known` is the caller before
 // the call waited; returns the caller as it was checked now. A signed token may be older: leases

@@ -299,7 +299,7 @@ void RegisterCluster(rpc::Router& router, const Context& context) {
   gate.Unary<Remove>("MemberRemove", Served::kByVoters, Needs::kRoot);
   gate.Unary<Update>("MemberUpdate", Served::kByVoters, Needs::kRoot);
   gate.Unary<Promote>("MemberPromote", Served::kByVoters, Needs::kRoot);
-  gate.Unary<List>("MemberList", Served::kByVoters, Needs::kUser);
+  gate.Unary<List>("MemberList", Served::kByVoters, Needs::kClient);
 }
 
 void AnswerPeerMembers(const Context& context, std::function<void(std::string)> done) {

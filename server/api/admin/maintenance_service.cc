@@ -26,8 +26,8 @@ void Alarm(const Context& context, const CallPtr& call, const etcdserverpb::Alar
     ProposeFor(context, call, apply::RequestField::kAlarm, proposed);
   };
   if (request.action() != etcdserverpb::AlarmRequest::GET) return RunIfRoot(context, call, propose);
-  if (const auto named = CheckAuthenticated(context, *call); !named.ok())
-    return call->Fail(named.error());
+  if (const auto known = CheckKnownClient(context, *call); !known.ok())
+    return call->Fail(known.error());
   propose();
 }
 
@@ -210,7 +210,7 @@ void Snapshot(const Context& context, const StreamPtr& stream) {
 void RegisterMaintenance(rpc::Router& router, const Context& context) {
   const Gate gate(router, context, "etcdserverpb.Maintenance");
   gate.Unary<Alarm>("Alarm", Served::kByVoters);
-  gate.Unary<AnswerStatus>("Status", Served::kByAnyMember, Needs::kUser);
+  gate.Unary<AnswerStatus>("Status", Served::kByAnyMember, Needs::kClient);
   gate.Unary<Defragment>("Defragment", Served::kByVoters, Needs::kRoot);
   gate.Unary<Hash>("Hash", Served::kByVoters, Needs::kRoot);
   gate.Unary<HashKV>("HashKV", Served::kByVoters, Needs::kRoot);

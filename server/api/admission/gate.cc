@@ -47,11 +47,10 @@ void RunIfAllowed(const Context& context, CallPtr call, Needs needs,
   if (needs == Needs::kRoot) {
     return RunIfRoot(context, call, [&context, call, handler] { handler(context, call); });
   }
-  if (needs == Needs::kUser) {
-    if (Status named = CheckAuthenticated(context, *call); !named.ok()) {
-      return call->Fail(std::move(named).error());
-    }
-  }
+  Status allowed;
+  if (needs == Needs::kClient) allowed = CheckKnownClient(context, *call);
+  if (needs == Needs::kUser) allowed = CheckAuthenticated(context, *call);
+  if (!allowed.ok()) return call->Fail(std::move(allowed).error());
   handler(context, std::move(call));
 }
 

@@ -51,6 +51,7 @@ enum class Served : std::uint8_t {
 // Needs: which user a method needs while authentication is on.
 enum class Needs : std::uint8_t {
   kNothing,  // any call runs: the handler checks it, or every member does when it applies the entry
+  kClient,   // any user that exists, or a verified certificate even if it names none
   kUser,     // any user that exists
   kRoot,     // a user with the role root
 };

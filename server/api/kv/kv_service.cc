@@ -226,8 +226,8 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
   if (Status status = apply::CheckTxn(request, context.limits.txn_ops_max); !status.ok()) {
     return call->Fail(std::move(status).error());
   }
-  // Without a key there is no permission to check, so nothing else would ask for a user.
-  if (!apply::NamesKey(request)) {
+  // Without a key there is no permission to check, so anybody could fill the log.
+  if (!apply::NamesKey(request) && !apply::IsReadOnly(request)) {
     if (Status named = CheckAuthenticated(context, *call); !named.ok()) {
       return call->Fail(std::move(named).error());
     }

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "foundation/base/etcd_errors.h"
-#include "foundation/etcdclient/method.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::test {
@@ -19,13 +18,9 @@ bool HasNoKey(const etcdserverpb::TxnRequest& txn) {
 
 bool NeedsOnlyAUser(const Step& step) {
   if (const auto* txn = dynamic_cast<const etcdserverpb::TxnRequest*>(step.request.get())) {
-    return HasNoKey(*txn);
+    return HasNoKey(*txn) && txn->success_size() + txn->failure_size() > 0;
   }
-  if (const auto* alarm = dynamic_cast<const etcdserverpb::AlarmRequest*>(step.request.get())) {
-    return alarm->action() == etcdserverpb::AlarmRequest::GET;
-  }
-  return step.path.starts_with("/etcdserverpb.Lease/") || step.path == etcdclient::kStatus.path ||
-         step.path == etcdclient::kMemberList.path;
+  return step.path.starts_with("/etcdserverpb.Lease/");
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
 // StricterChecks: the calls that Quorate refuses on purpose although etcd may accept them.
 //
 // They are those of docs/reference/differences.md: any call with a signed token from before its
-// user's password changed, and calls that need no permission from a caller who is no user. If
-// Quorate refuses such a call, etcd must not get it, or the two would hold different data from then
-// on.
+// user's password changed, and lease calls and nested transactions without keys from a caller who
+// is no user. If Quorate refuses such a call, etcd must not get it, or the two would hold different
+// data from then on.
 //
 // Thread: one.
 #pragma once

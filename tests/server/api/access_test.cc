@@ -357,29 +357,44 @@ TEST_F(AccessTest, ACertificateIdentifiesTheUserWithClientCertAuth) {
   EXPECT_EQ(put(""), kDenied) << "a certificate without a name is somebody without rights";
 }
 
-// Regression: such a certificate could grant leases, list members and propose empty transactions.
-TEST_F(AccessTest, ACertificateOfAnUnknownUserGrantsNoAccess) {
-  member_.context.limits.client_cert_auth = true;
-  const auto refused = [this](const std::string& name, const std::string& path,
-                              const google::protobuf::Message& request) {
-    const auto call =
-        std::make_shared<TestCall>("/etcdserverpb." + path, request.SerializeAsString());
-    call->tls_peer = tls::TlsPeer{.common_name = name, .verified = true};
+// Regression: such a certificate could grant leases and propose empty transactions. Then it could
+// not even pass a health probe.
+TEST_F(AccessTest, ACertificateOfAnUnknownUserReadsOnlyStatusMembersAndAlarms) {
+  tls::TlsPeer peer{.verified = true};
+  const auto refused = [&](const std::string& path, const google::protobuf::Message& request,
+                           TestCall::Metadata metadata = {}) {
+    const auto call = std::make_shared<TestCall>("/etcdserverpb." + path,
+                                                 request.SerializeAsString(), std::move(metadata));
+    call->tls_peer = peer;
     member_.router.FindMethod(call->path())->second.unary(call);
     member_.node.Run();
     return call->refusal.has_value();
   };
+  EXPECT_TRUE(refused("Maintenance/Status", StatusRequest())) << "without --client-cert-auth";
+  member_.context.limits.client_cert_auth = true;
   const auto nested = Make<TxnRequest>("success { request_txn {} }");
   for (const char* name : {"application", ""}) {
+    peer.common_name = name;
     for (const Row& row : Rows()) {
-      EXPECT_TRUE(refused(name, row.path, *row.request)) << row.path;
+      const std::string path = row.path;
+      const bool is_open = path == "Maintenance/Status" || path == "Cluster/MemberList" ||
+                           (path == "Maintenance/Alarm" && row.request->ByteSizeLong() == 0);
+      EXPECT_EQ(refused(path, *row.request), !is_open) << path;
+      EXPECT_EQ(refused(path, *row.request, {{"grpcgateway-accept", ""}}), !is_open) << path;
+      EXPECT_TRUE(refused(path, *row.request, {{"token", "nonsense"}})) << path;
     }
-    EXPECT_TRUE(refused(name, "KV/Txn", TxnRequest()));
-    EXPECT_TRUE(refused(name, "KV/Txn", nested));
+    EXPECT_TRUE(refused("KV/Txn", nested));
   }
-  EXPECT_FALSE(refused("nobody", "KV/Txn", nested)) << "a user without a role is a user";
-  EXPECT_FALSE(refused("nobody", "Maintenance/Status", StatusRequest()));
-  EXPECT_EQ(Txn("", ""), kEmpty);
+  peer.common_name = "nobody";
+  EXPECT_FALSE(refused("KV/Txn", nested)) << "a user without a role is a user";
+  peer.verified = false;
+  EXPECT_TRUE(refused("Maintenance/Status", StatusRequest()));
+}
+
+TEST_F(AccessTest, ATransactionWithoutKeysNeedsAUserOnlyIfItEntersTheLog) {
+  EXPECT_EQ(Txn("", ""), kOk);
+  EXPECT_EQ(Txn("", "nonsense"), kBadToken);
+  EXPECT_EQ(Txn("success { request_txn {} }", ""), kEmpty);
 }
 
 // Regression: a put without permission raised the alarm, which then blocked root's writes.
