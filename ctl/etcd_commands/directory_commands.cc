@@ -72,6 +72,11 @@ cli::Exit ExitOfDirectory(const Error& error, const std::string& context) {
 cli::Exit DefragDirectory(cli::Session& session, const std::string& directory) {
   const auto done =
       backup::offline::DefragmentDirectory(session.disk(), directory, WaitForLock(session));
+  // A Quorate member's directory needs no defragmentation, so a script that asks for one may go on.
+  if (!done.ok() && done.error().code == Code::kUnimplemented) {
+    session.err() << "Skipped: " << done.error().message << "\n";
+    return cli::Exit::Ok();
+  }
   if (!done.ok()) {
     return ExitOfDirectory(done.error(), "Failed to defragment etcd data[" + directory + "] (");
   }
