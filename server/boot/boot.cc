@@ -160,11 +160,9 @@ class Booting {
     return Step();
   }
 
-  // With --quorate-shutdown-delay, the process that had the directory before may still serve on.
+  // The previous process may still be stopping, or serving for its --quorate-shutdown-delay.
   Result<Step> AwaitLock() {
-    const std::int64_t pauses = options_.shutdown_delay.count() == 0
-                                    ? 0
-                                    : (options_.shutdown_delay + kStopTakes) / kLockPause;
+    const std::int64_t pauses = (options_.shutdown_delay + kStopTakes) / kLockPause;
     for (std::int64_t paused = 0;; ++paused) {
       boot_.lock = TRY(guard::LockDirectory(disk_, MemberDirectory(options_)));
       if (boot_.lock != nullptr) return Step();

@@ -151,6 +151,7 @@ TEST(GuardsTest, OneProcessADirectory) {
   members.Start("a", {"a"});
   ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
   EXPECT_EQ(members.Run("b", {"b"}, {"--data-dir=" + members.DataDirectory("a")}), 1);
+  EXPECT_THAT(members.Log("b"), HasSubstr("waiting for the data directory"));
   EXPECT_THAT(members.Log("b"), HasSubstr("is in use by another process"));
 }
 
