@@ -7,7 +7,7 @@
 #include "server/membership/ids.h"
 #include "server/membership/initial_cluster.h"
 #include "server/snapshot/database_checksums.h"
-#include "server/snapshot/snap_file.h"
+#include "server/snapshot/etcd_barrier.h"
 #include "server/wal/writer.h"
 #include "server/wire/raftpb.h"
 
@@ -97,16 +97,6 @@ Status WriteLog(io::Disk& disk, const std::string& directory, const Plan& plan) 
   return writer->Sync();
 }
 
-// Without a .snap file, etcd 3.6 takes a missing member/snap/db for a new database, and would serve
-// a restore in Quorate's format as an empty cluster. With one, it exits before it changes the log.
-Status WriteSnapFile(io::Disk& disk, const std::string& directory, const Plan& plan) {
-  const std::string empty_v2_store = "{}";
-  const std::string content = server::snapshot::EncodeSnapFile(
-      {server::raft::Payload(empty_v2_store), {plan.conf_state, plan.last, kTerm}});
-  const std::string name = server::snapshot::SnapFileName(kTerm, plan.last);
-  return io::WriteFile(disk, io::JoinPath(directory, name), AsBytes(content));
-}
-
 // store: already has the history, in the directory `building`; null: nothing has been written.
 Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
                      const RestoreOptions& options, Plan& plan, const std::string& building,
@@ -128,7 +118,7 @@ Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
     if (!has_history) store = TRY(StoreWriter::Create(disk, building));
     revisions = TRY(WriteRestoredRows(disk, path, *store, changes, has_history));
     restored.ignored_buckets = TRY(store->Finish(plan.conf_state, restored.members));
-    TRY(WriteSnapFile(disk, building + "/snap", plan));
+    TRY(server::snapshot::CreateEtcdBarrier(disk, building + "/snap"));
   } else {
     const std::string database = building + "/snap/db";
     revisions = TRY(WriteRestoredDatabase(disk, path, database, changes, options.may_move_file));

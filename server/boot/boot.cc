@@ -14,6 +14,7 @@
 #include "server/process/file_owner.h"
 #include "server/raft/core.h"
 #include "server/snapshot/database_checksums.h"
+#include "server/snapshot/etcd_barrier.h"
 #include "server/snapshot/member_rows.h"
 #include "server/snapshot/restore_files.h"
 #include "server/statemachine/incoming.h"
@@ -217,6 +218,11 @@ class Booting {
     if (TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"))) return Import(store);
     TRY(statemachine::RemovePartial(disk_, SnapshotDirectory(options_)));
     TRY(disk_.SyncDirectory(SnapshotDirectory(options_)));  // an import's marker must not return
+    // A full disk must not keep the member from starting, and the next start tries again.
+    if (Status made = snapshot::CreateEtcdBarrier(disk_, SnapshotDirectory(options_)); !made.ok()) {
+      log::Warn("failed to protect the data directory from etcd",
+                {{"error", made.error().message}});
+    }
     auto opened = storage::OpenRocksBackend(StorePath(), store);
     if (!opened.ok()) return DescribeDamage(opened.error());
     boot_.backend = std::move(*opened);

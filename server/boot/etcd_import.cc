@@ -9,6 +9,7 @@
 #include "server/boot/logged_members.h"
 #include "server/membership/v2_store.h"
 #include "server/mvcc/restore.h"
+#include "server/snapshot/etcd_barrier.h"
 #include "server/snapshot/import.h"
 #include "server/snapshot/snap_file.h"
 #include "server/storage/rocks_backend.h"
@@ -121,6 +122,16 @@ Status RemoveMarker(io::Disk& disk, const ImportPaths& paths) {
   return disk.SyncDirectory(paths.snap);
 }
 
+// The barrier comes first: etcd must never find the directory without both it and its database.
+Status TakeOver(io::Disk& disk, const ImportPaths& paths, const snapshot::Imported& imported) {
+  Status done = snapshot::CreateEtcdBarrier(disk, paths.snap);
+  if (done.ok()) done = snapshot::RetireEtcdDatabase(disk, paths.snap, imported);
+  if (!done.ok() && TRY(io::Exists(disk, paths.database))) {
+    TRY(snapshot::RemoveEtcdBarrier(disk, paths.snap));
+  }
+  return done;
+}
+
 }  // namespace
 
 Result<EtcdDirectory> InspectEtcdDirectory(const config::Options& options, io::Disk& disk) {
@@ -184,7 +195,7 @@ Result<std::unique_ptr<storage::Backend>> ImportEtcdDirectory(
     }
     return imported.error();
   }
-  TRY(snapshot::RetireEtcdDatabase(disk, paths.snap, *imported));
+  TRY(TakeOver(disk, paths, *imported));
   TRY(RemoveMarker(disk, paths));
   log::Info("imported etcd's data",
             {{"index", imported->position.index}, {"rows", imported->rows}});

@@ -1,8 +1,8 @@
 // EtcdImport: imports the data directory of a stopped etcd member, or of a restore.
 //
-// InspectEtcdDirectory only reads. ImportEtcdDirectory fills member/store, and renames etcd's
-// database as its last step. After a refusal, an error or a crash before that, etcd still runs on
-// the directory.
+// InspectEtcdDirectory only reads. ImportEtcdDirectory fills member/store. Its last step locks etcd
+// out (snapshot/etcd_barrier.h) and renames etcd's database. After a refusal, an error, or a crash
+// before that step, etcd still runs on the directory.
 //
 // The members are computed as etcd's Raft computes them: from the ConfState of a snapshot and the
 // log after it. The rows of the database may be wrong (snapshot/member_rows.h).

@@ -45,8 +45,7 @@ inline Status CompareFormats(objectstore::ObjectStore& store, const snapshot::En
   EXPECT_THAT(disk.List(data.path()).value(), testing::ElementsAre("member"));
   EXPECT_THAT(disk.List(data.path() + "/member").value(),
               testing::ElementsAre("snap", "store", "wal"));
-  EXPECT_THAT(disk.List(data.path() + "/member/snap").value(),
-              testing::ElementsAre(testing::EndsWith(".snap")));
+  EXPECT_THAT(disk.List(data.path() + "/member/snap").value(), testing::ElementsAre(".touch"));
   const auto written = TRY(server::storage::OpenRocksReader(data.path() + "/member/store"));
   for (const auto family : server::storage::kFamilies) {
     EXPECT_TRUE(RowsOfFamily(*written, family) == RowsOfFamily(imported, family))

@@ -77,7 +77,10 @@ TEST_F(BadInputTest, AnEmptySnapshotIsRefusedAndTheMemberStartsAgain) {
   ASSERT_TRUE(status.ok());
   EXPECT_EQ(SendEmptySnapshot(members_.PeerUrl("a"), status->header()), 500);
   EXPECT_THAT(members_.Log("a"), HasSubstr("no valid meta page"));
-  EXPECT_TRUE(std::filesystem::is_empty(members_.DataDirectory("a") + "/member/snap"));
+  for (const auto& entry :
+       std::filesystem::directory_iterator(members_.DataDirectory("a") + "/member/snap")) {
+    EXPECT_EQ(entry.path().filename(), ".touch");
+  }
   members_.Kill("a");
   Start();
   EXPECT_EQ(Get(*client_, "key"), "v");

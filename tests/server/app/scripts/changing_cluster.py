@@ -80,13 +80,22 @@ class ChangingClusterTest(MembersTest):
                         "--initial-cluster-token=restored", f"--initial-cluster=m1={peer_url(1)}",
                         "--initial-advertise-peer-urls", peer_url(1)], cwd=self.work, check=True, capture_output=True)
 
+    def digests(self) -> dict[pathlib.Path, bytes]:
+        """Of the files of member 1, except its lock file."""
+        return {path: hashlib.sha1(path.read_bytes()).digest() for path in self.data(1).rglob("*")
+                if path.is_file() and path.name != "LOCK"}
+
+    def assert_etcd_refuses(self, etcd: pathlib.Path = ETCD_3_6) -> None:
+        before, logged = self.digests(), len(self.log())
+        self.start_member(1, 1, server=etcd)
+        self.assertEqual(self.members[1].wait(PATIENCE), 1)
+        self.assertIn("member/snap/.touch: is a directory", self.log()[logged:])
+        self.assertEqual(self.digests(), before)
+
     def assert_refused(self, code: int, advice: str, *flags: str) -> None:
         """Quorate exits on the directory of member 1, and adds only its lock file to it."""
-        def digests() -> dict[pathlib.Path, bytes]:
-            return {path: hashlib.sha1(path.read_bytes()).digest() for path in self.data(1).rglob("*")
-                    if path.is_file() and path.name != "LOCK"}
-        before, logged = digests(), len(self.log())
+        before, logged = self.digests(), len(self.log())
         self.start_member(1, 1, *flags)
         self.assertEqual(self.members[1].wait(PATIENCE), code, self.log()[logged:])
         self.assertIn(advice, self.log()[logged:])
-        self.assertEqual(digests(), before)
+        self.assertEqual(self.digests(), before)

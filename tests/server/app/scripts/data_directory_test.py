@@ -20,6 +20,34 @@ class ImportTest(ChangingClusterTest):
         self.serve(1, LENIENT, server=ETCD_3_6)
         self.ctl("put", "k", "first")
 
+    # Regression: etcd made an empty database, and served only the keys that were in the log.
+    def test_etcd_refuses_every_directory_that_quorate_has_used(self) -> None:
+        self.ctl("snapshot", "save", "saved.db")
+        self.stop(1)
+        barrier = self.data(1) / "member/snap/.touch"
+        for origin in ("etcd, killed while it tested the directory", "release 0.5", "a restore", "nothing"):
+            if origin.startswith("etcd"):
+                barrier.touch()
+            else:
+                shutil.rmtree(barrier if origin == "release 0.5" else self.data(1))
+            if origin == "a restore":
+                self.restore(BIN / "quoratectl", self.data(1))
+            self.serve(1)
+            self.assertEqual(self.value("k"), "" if origin == "nothing" else "first")
+            self.kill(1)
+            self.assert_etcd_refuses()
+            self.assertIn("snapshot save --data-dir", (barrier / "README").read_text())
+            self.ctl("verify", str(self.data(1)))
+
+    def test_a_start_script_may_defragment_the_directory(self) -> None:
+        self.stop(1)
+        self.serve(1)
+        self.stop(1)
+        before = self.digests()
+        done = self.run_ctl("defrag", f"--data-dir={self.data(1)}")
+        self.assertEqual((done.returncode, self.digests()), (0, before), done.stderr)
+        self.assertIn("Skipped: ", done.stderr)
+
     def test_a_leftover_store_does_not_win_over_files_that_were_copied_back(self) -> None:
         self.stop(1)
         shutil.copytree(self.data(1), self.work / "copy")
@@ -27,6 +55,7 @@ class ImportTest(ChangingClusterTest):
         self.ctl("put", "k", "rolled back")
         self.stop(1)
         shutil.copytree(self.work / "copy", self.data(1), dirs_exist_ok=True)
+        shutil.rmtree(self.data(1) / "member/snap/.touch")
         self.serve(1, server=ETCD_3_6)
         self.ctl("put", "k", "good")
         self.stop(1)
@@ -44,10 +73,7 @@ class ImportTest(ChangingClusterTest):
         self.ctl("backup", "restore", "latest", store, "--database-format=quorate", f"--data-dir={self.data(1)}",
                  "--name=m1", f"--initial-cluster=m1={peer_url(1)}", f"--initial-advertise-peer-urls={peer_url(1)}")
         for _ in range(2):  # before and after Quorate has run there
-            self.start_member(1, 1, server=ETCD_3_6)
-            self.assertNotEqual(self.members[1].wait(PATIENCE), 0)
-            self.assert_refused(1, "move member/snap/db away")
-            (self.data(1) / "member/snap/db").unlink()
+            self.assert_etcd_refuses()
             self.serve(1)
             self.assertEqual(self.value("k"), "first")
             self.stop(1)

@@ -130,6 +130,12 @@ class DirectoryTest(HistoryTest):
     def test_3_7(self) -> None:
         self.import_each(ETCD_3_7)
 
+    def test_no_release_of_etcd_starts_on_quorates_directory(self) -> None:
+        self.serve(1)
+        self.stop(1)
+        for etcd in (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7):
+            self.assert_etcd_refuses(etcd)
+
 
 class V2Test(HistoryTest):
     def setUp(self) -> None:
