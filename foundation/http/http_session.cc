@@ -229,7 +229,7 @@ void HttpSession::StartResponse(std::uint64_t exchange, int status, Headers head
   }
   framing_ = chunked ? Framing::kChunked : Framing::kPlain;
   if (bare || parser_->request().method == "HEAD") framing_ = Framing::kNone;
-  close_after_ = close_after_ || draining_ || !parser_->keep_alive();
+  close_after_ = close_after_ || draining_ || !keeps_alive_ || !parser_->keep_alive();
   WriteHead(status, headers, chunked);
 }
 
@@ -273,7 +273,8 @@ void HttpSession::Finish(std::uint64_t exchange) {
   cancelled_ = nullptr;
   if (close_after_) {
     phase_ = Phase::kClosed;
-    connection_->CloseWhenFlushed();
+    // A slow client has as long to read the response as on a connection that stays open.
+    connection_->CloseWhenFlushed(options_.idle_timeout);
     return;
   }
   discarded_bytes_ = 0;

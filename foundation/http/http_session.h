@@ -28,7 +28,7 @@ class HttpSession final : public net::ConnectionHandler,
   void Begin(std::string_view already_read);
   // Closes the connection now if it is idle, otherwise after the answer.
   void Drain();
-  void DisableKeepAlive() { draining_ = true; }
+  void DisableKeepAlive() { keeps_alive_ = false; }
 
   void OnData(std::string_view bytes) override;
   void OnDrained() override;
@@ -85,6 +85,7 @@ class HttpSession final : public net::ConnectionHandler,
   bool idle_ = false;  // between two requests
   bool advancing_ = false;
   bool draining_ = false;
+  bool keeps_alive_ = true;  // false: the next response announces the end of the connection
 
   // These concern the request that is being answered.
   std::function<bool(std::string_view)> body_data_;

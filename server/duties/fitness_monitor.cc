@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "foundation/base/log.h"
-#include "server/api/admission/draining.h"
 #include "server/api/admission/space.h"
 
 namespace quorate::server::duties {
@@ -88,11 +87,6 @@ void FitnessMonitor::Publish(const fitness::Decision& decision) const {
     server->SetShedding(verdict.refuses);
     // If all members are cut off, none is ready, and a load balancer accepts no new connection.
     if (verdict.has_fit_peer != before.has_fit_peer) server->SetKeepAlive(!verdict.has_fit_peer);
-    if (!verdict.refuses) continue;
-    server->Interrupt(api::UnfitError(*verdict.unfit),
-                      [before, verdict](const rpc::RequestHeaders& call) {
-                        return api::IsInterrupted(before, verdict, call);
-                      });
   }
   if (verdict.unfit != before.unfit || verdict.drains != before.drains) LogVerdict(verdict);
 }

@@ -118,11 +118,10 @@ Verdict Judge::Detail(Instant now, const Vitals& vitals,
   verdict.loop_blocked = verdict.unfit && vitals.since_turn >= limit_ / 2;
   if (!verdict.drains || !symptom || symptom->age < limit_) return verdict;
   const bool is_full = symptom->reason == UnfitReason::kDiskFull;
-  verdict.prolonged = symptom->age >= kProlongedFault * limit_;
-  verdict.refuses = is_full || verdict.prolonged || now - applied_at_ >= limit_ / 2;
+  const bool is_prolonged = symptom->age >= kProlongedFault * limit_;
+  verdict.refuses = is_full || is_prolonged || now - applied_at_ >= limit_ / 2;
   verdict.has_fit_peer = !FitPeers().empty();
-  verdict.reaches_leader = symptom->reason == UnfitReason::kDiskStalled && !verdict.loop_blocked &&
-                           !leaderless_since_ && vitals.leader != self_;
+  verdict.reaches_leader = !verdict.loop_blocked && !leaderless_since_ && vitals.leader != self_;
   return verdict;
 }
 

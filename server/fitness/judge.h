@@ -13,8 +13,7 @@
 // fit only if this member's own disk and loop work, or if a fit voter follows it.
 //
 // Invariants: a verdict never stops a member from voting or replicating. Its only effect on Raft is
-// a
-//   leadership transfer to a voter that has just reported no trouble.
+//   a leadership transfer to a voter that has just reported no trouble.
 // Thread: one.
 #pragma once
 

@@ -18,9 +18,8 @@ struct Verdict {
 
   // These are set only while it drains and still has the fault.
   bool refuses = false;         // it is not merely slow, so clients that retry are turned away
-  bool prolonged = false;       // calls have waited for about as long as they can
   bool has_fit_peer = false;    // one has responded; otherwise all members may be cut off
-  bool reaches_leader = false;  // only its disk is at fault, so it can forward lease renewals
+  bool reaches_leader = false;  // it follows a leader, so it can forward lease renewals
 
   bool operator==(const Verdict&) const = default;
 };

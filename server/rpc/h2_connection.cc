@@ -240,6 +240,8 @@ void H2Connection::CloseIfDone() {
       nghttp2_session_want_read(session_) == 0 && nghttp2_session_want_write(session_) == 0;
   const bool drained = draining_ == Draining::kGoaway && streams_.empty();
   if (!over && !drained) return;
+  // A stream ends when its last frame is queued, and a slow client may need long to read that.
+  if (draining_ != Draining::kNo && streams_.empty() && !stopping_) return;
   failed_ = true;
   // Leave the client some time to read the last bytes; less if nghttp2 ended the connection.
   transport_->CloseWhenFlushed(drained ? std::chrono::milliseconds(1000)
@@ -485,16 +487,6 @@ void H2Connection::Drain() {
   GoAway();
 }
 
-void H2Connection::Interrupt(const Error& reason, const Server::Interrupts& interrupts) {
-  std::vector<std::shared_ptr<H2Stream>> ended;
-  for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
-    const bool is_grpc =
-        stream->kind() == H2Stream::Kind::kUnary || stream->kind() == H2Stream::Kind::kStreaming;
-    if (is_grpc && interrupts(stream->headers())) ended.push_back(stream->links.self);
-  }
-  for (const auto& stream : ended) stream->FailNow(reason.code, reason.message);
-}
-
 void H2Connection::FinishDrain() {
   if (draining_ == Draining::kNoticed) {
     draining_ = Draining::kGoaway;
@@ -504,6 +496,7 @@ void H2Connection::FinishDrain() {
     MarkDirty();
   }
   if (!stopping_) return;
+  MarkDirty();  // an earlier GOAWAY may have left it open without streams
   std::vector<std::shared_ptr<H2Stream>> endless;
   for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
     if (stream->endless()) endless.push_back(stream->links.self);

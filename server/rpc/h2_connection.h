@@ -46,10 +46,10 @@ class H2Connection final : public net::ConnectionHandler,
   void GoAway();
   // The same for a server that stops: FinishDrain() also ends the endless calls.
   void Drain();
-  // Sends the last GOAWAY, and closes the connection when the last stream has ended.
+  // Sends the last GOAWAY. The client closes the connection when it has read its last response;
+  // only a server that stops closes it first.
   void FinishDrain();
-  // These two are for Server::Interrupt and Server::SetShedding.
-  void Interrupt(const Error& reason, const Server::Interrupts& interrupts);
+  // For Server::SetShedding.
   void NoteUnavailable() {
     if (context_->shedding) GoAway();
   }

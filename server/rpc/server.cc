@@ -12,8 +12,9 @@ namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 // A server that sheds its clients lets a new HTTP/2 connection wait. Meanwhile a client with
-// several endpoints uses the others, instead of reconnecting for every call.
-constexpr auto kSheddingDelay = std::chrono::milliseconds(250);
+// several endpoints uses the others, instead of reconnecting for every call. Each refusal ends its
+// connection, so 100 retries last 8 s even if five servers shed.
+constexpr auto kSheddingDelay = std::chrono::milliseconds(400);
 constexpr std::size_t kDelayedBytesMax = 4096;
 
 }  // namespace
@@ -262,13 +263,6 @@ void Server::SetKeepAlive(bool enabled) {
 
 void Server::SetShedding(bool enabled) {
   impl_->SetShedding(enabled);
-}
-
-void Server::Interrupt(const Error& reason, const Interrupts& interrupts) {
-  for (const auto& connection : impl_->Connections()) {
-    connection->context()->loop.Post(
-        [connection, reason, interrupts] { connection->Interrupt(reason, interrupts); });
-  }
 }
 
 const ServerCounters& Server::counters() const {

@@ -15,7 +15,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 
 #include "foundation/base/result.h"
@@ -23,7 +22,6 @@
 #include "foundation/net/connection.h"
 #include "server/budget/client_memory.h"
 #include "server/rpc/held_memory.h"
-#include "server/rpc/request_headers.h"
 #include "server/rpc/router.h"
 
 namespace quorate::server::rpc {
@@ -85,14 +83,11 @@ class Server {
   // These move clients to other servers while this one stays open. None of them blocks.
   //
   // Switching it off asks clients to make their next call on a new connection, with a GOAWAY or
-  // "Connection: close". Running calls and streams go on.
+  // "Connection: close". Running calls and streams go on, and are delivered to their last byte.
   void SetKeepAlive(bool enabled);
   // While it is on, an HTTP/2 connection gets a GOAWAY with its first Unavailable, and a new one is
   // accepted after a short delay. That limits the rate of a client's retries.
   void SetShedding(bool enabled);
-  // Fails the running gRPC calls that `interrupts` selects, which is called on their loops.
-  using Interrupts = std::function<bool(const RequestHeaders&)>;
-  void Interrupt(const Error& reason, const Interrupts& interrupts);
 
   const ServerCounters& counters() const;
   const Router& router() const;  // also holds the counters of each method

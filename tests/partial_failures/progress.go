@@ -74,6 +74,9 @@ func (r *run) resetQuietProgress() {
 func (r *run) checkQuietProgress() error {
 	for _, q := range r.quietClients {
 		for kind, required := range requiredSuccesses {
+			if operation(kind) == opEvent && r.scenario.holdsWatch {
+				continue
+			}
 			if got := q.meters[kind].successes.Load(); got < required {
 				return fmt.Errorf("client %s got only %d of %d %ss under load", q.name, got, required, operationNames[kind])
 			}

@@ -23,6 +23,7 @@ type scenario struct {
 	quotaBytes  int64         // default: 8 GiB
 	disk        cluster.DiskKind
 	relays      bool // for faults of links
+	holdsWatch  bool // the faulty member keeps its leader, so its watches wait until the fault ends, as on etcd
 
 	prepare []step // before the quiet clients start
 	load    []step // each begins a fault, or starts goroutines in run.greedy and sets goals

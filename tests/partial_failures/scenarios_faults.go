@@ -16,12 +16,14 @@ var faultScenarios = []scenario{
 		name:        "disk-stall-leader",
 		description: "the leader's syncs hang",
 		disk:        cluster.DelayedDisk,
+		holdsWatch:  true,
 		load:        []step{on(leader, delaySyncs(cluster.Forever), expectUnfit("DiskStalled"))},
 	},
 	{
 		name:        "disk-stall-follower",
 		description: "a follower's syncs hang",
 		disk:        cluster.DelayedDisk,
+		holdsWatch:  true,
 		load:        []step{on(follower, delaySyncs(cluster.Forever), expectUnfit("DiskStalled"))},
 	},
 	{

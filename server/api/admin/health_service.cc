@@ -40,8 +40,8 @@ void ListHealth(const Context& context, const CallPtr& call,
 // The stream stays open until the client cancels it.
 void WatchHealth(const Context& context, LeaderWatch& leader_watch, const StreamPtr& stream) {
   const std::weak_ptr<rpc::Stream> weak = stream;
-  leader_watch.Register(stream, [weak] {
-    if (const auto open = weak.lock()) open->Finish(errors::NoLeader());
+  leader_watch.Register(stream, [weak](const Error& error) {
+    if (const auto open = weak.lock()) open->Finish(error);
   });
   stream->OnMessage([&context, weak, started = false](const std::string& message) mutable {
     const auto open = weak.lock();

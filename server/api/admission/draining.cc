@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 
 #include "proto/rpc.pb.h"
 #include "server/apply/check.h"
@@ -24,17 +25,30 @@ constexpr auto kAboutThisMember = std::to_array<std::string_view>(
 // 100 times. After REFUSED_STREAM it would retry a write only once.
 constexpr std::string_view kRetriedByGoClient = "there is no connection available";
 
+// The Go client does not repeat these after the server's request timeout.
+constexpr auto kNotRepeatedByGoClient = std::to_array<std::string_view>(
+    {"/etcdserverpb.KV/DeleteRange", "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Txn"});
+// Its retries last longer than this, even if five members refuse them. It is etcd's request
+// timeout.
+constexpr auto kGoRetriesLast = std::chrono::seconds(7);
+
 enum class ClientLibrary : std::uint8_t { kEtcdGo, kQuorate, kUnknown };
 
 // The Go client sets client-api-version in the interceptor that also retries.
-ClientLibrary LibraryOf(std::string_view api_version, std::string_view user_agent) {
-  if (api_version.empty()) return ClientLibrary::kUnknown;
+ClientLibrary LibraryOf(const rpc::Call& call) {
+  if (call.metadata("client-api-version").empty()) return ClientLibrary::kUnknown;
+  const std::string_view user_agent = call.metadata("user-agent");
   if (user_agent.find("grpc-go/") != std::string_view::npos) return ClientLibrary::kEtcdGo;
   return user_agent.starts_with("grpc-c++/") ? ClientLibrary::kQuorate : ClientLibrary::kUnknown;
 }
 
-ClientLibrary LibraryOf(const rpc::Call& call) {
-  return LibraryOf(call.metadata("client-api-version"), call.metadata("user-agent"));
+// Whether the client goes on retrying for at least as long as the call could wait here.
+bool RetriesLongEnough(const rpc::Call& call) {
+  const ClientLibrary client = LibraryOf(call);
+  if (client != ClientLibrary::kEtcdGo) return client == ClientLibrary::kQuorate;
+  if (std::ranges::count(kNotRepeatedByGoClient, call.path()) > 0) return true;
+  const auto deadline = call.deadline();
+  return deadline && *deadline - net::EventLoop::Now() <= kGoRetriesLast;
 }
 
 // Gate has already looked into a Range.
@@ -59,21 +73,11 @@ bool RefusesCall(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served s
   if (!verdict.refuses || served == Served::kAlways) return false;
   // These would fail here for any client, with an error that none retries.
   if (verdict.unfit == UnfitReason::kDiskFull) return NeedsDiskSpace(call);
-  if (LibraryOf(call) == ClientLibrary::kUnknown) return false;
+  if (!RetriesLongEnough(call)) return false;
   const auto matches = [&call](std::string_view prefix) { return call.path().starts_with(prefix); };
   if (std::ranges::any_of(kAboutThisMember, matches)) return false;
   if (call.path() == "/etcdserverpb.Lease/LeaseTimeToLive") return !verdict.reaches_leader;
   return verdict.loop_blocked || (served != Served::kByAnyMember && !IsSerializableRead(call));
-}
-
-// Whether the member cannot answer this read or stream, and its client would start it again.
-bool IsResumedElsewhere(const fitness::Verdict& verdict, ClientLibrary client,
-                        std::string_view path) {
-  if (!verdict.refuses || verdict.unfit == UnfitReason::kDiskFull) return false;
-  if (client == ClientLibrary::kUnknown) return false;
-  if (path == kKeepAliveMethod) return !verdict.reaches_leader;
-  return path == kWatchMethod || path == kRangeMethod ||
-         (path == "/etcdserverpb.KV/RangeStream" && client == ClientLibrary::kQuorate);
 }
 
 }  // namespace
@@ -90,21 +94,13 @@ bool TurnAway(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served serv
   return true;
 }
 
-bool TurnAway(const fitness::Verdict& verdict, rpc::Stream& stream) {
-  if (!IsResumedElsewhere(verdict, LibraryOf(stream), stream.path())) return false;
-  stream.Finish(UnfitError(*verdict.unfit));
-  return true;
-}
-
-bool IsInterrupted(const fitness::Verdict& before, const fitness::Verdict& verdict,
-                   const rpc::RequestHeaders& call) {
-  const ClientLibrary client = LibraryOf(call.Get("client-api-version"), call.Get("user-agent"));
-  if (!IsResumedElsewhere(verdict, client, call.path())) return false;
-  // An idle watch resumes at an old revision, which may be compacted. A short fault is not worth
-  // that risk, unless the client has asked not to stay on a member without a leader.
-  if (call.path() == kWatchMethod) return verdict.prolonged || call.Get("hasleader") == "true";
-  // Reads are interrupted only once, or a slow member would never finish one.
-  return call.path() == kKeepAliveMethod || (call.path() == kRangeMethod && !before.drains);
+// Both clients reopen these streams without a limit.
+std::optional<Error> ReasonToMove(const fitness::Verdict& verdict, const rpc::Stream& stream) {
+  if (!verdict.refuses || verdict.reaches_leader || verdict.unfit == UnfitReason::kDiskFull)
+    return std::nullopt;
+  if (stream.path() != kKeepAliveMethod && stream.path() != kWatchMethod) return std::nullopt;
+  if (LibraryOf(stream) == ClientLibrary::kUnknown) return std::nullopt;
+  return UnfitError(*verdict.unfit);
 }
 
 }  // namespace quorate::server::api

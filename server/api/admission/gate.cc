@@ -109,7 +109,6 @@ void Gate::Stream(std::string_view method, Served served,
       [&context = context_, served, handler = std::move(handler)](const StreamPtr& stream) {
         Status status = CheckCall(context, *stream, served, Type::kStream);
         if (!status.ok()) return stream->Finish(std::move(status));
-        if (TurnAway(context.fitness->verdict(), *stream)) return;
         if (served != Served::kAlways && TokenIsNew(context, *stream)) {
           stream->PauseMessages();
           context.Read(node::Consistency::kLinearizable,

@@ -2,9 +2,11 @@
 
 #include <utility>
 
+#include "server/api/admission/draining.h"
+
 namespace quorate::server::api {
 
-void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, std::function<void()> end) {
+void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, End end) {
   if (stream->metadata("hasleader") != "true") return;
   MutexLock lock(mutex_);
   std::erase_if(streams_, [](const Watched& watched) { return watched.stream.expired(); });
@@ -27,7 +29,13 @@ void LeaderWatch::Poll() {
     if (++*context_.polls_without_leader < kPollsWithoutLeaderMax) return;
     ended.swap(streams_);
   }
-  for (const Watched& watched : ended) watched.end();
+  const fitness::Verdict verdict = context_.fitness->verdict();
+  for (const Watched& watched : ended) {
+    // "no leader" is final for a client. If it may find a leader elsewhere, it gets to try that.
+    const auto stream = watched.stream.lock();
+    const auto reason = stream != nullptr ? ReasonToMove(verdict, *stream) : std::nullopt;
+    watched.end(reason.value_or(errors::NoLeader()));
+  }
 }
 
 }  // namespace quorate::server::api

@@ -20,13 +20,14 @@ class LeaderWatch {
  public:
   explicit LeaderWatch(const Context& context) : context_(context) {}
 
-  // Adds the stream if it demands a leader. `end` must finish the stream with errors::NoLeader();
+  // Adds the stream if it demands a leader. `end` must finish the stream with its argument;
   // the stream's owner provides it, because more than the stream may have to end. `end` must not
   // keep the stream alive.
-  void Register(const std::shared_ptr<rpc::Stream>& stream, std::function<void()> end);
+  using End = std::function<void(const Error&)>;
+  void Register(const std::shared_ptr<rpc::Stream>& stream, End end);
 
   // Call once in each election timeout. After three calls without a leader the streams end with
-  // "etcdserver: no leader".
+  // "etcdserver: no leader", or with an error after which their clients resume them (draining.h).
   void Poll();
 
   // Whether a new stream that demands a leader must be refused. The clients of a dead leader
@@ -40,7 +41,7 @@ class LeaderWatch {
 
   struct Watched {
     std::weak_ptr<rpc::Stream> stream;
-    std::function<void()> end;
+    End end;
   };
 
   const Context& context_;

@@ -121,11 +121,11 @@ void Observe(const Context& context, LeaderWatch& leader_watch, const StreamPtr&
     });
   };
   leader_watch.Register(stream, [&context, weak_slot = std::weak_ptr<Slot>(slot),
-                                 weak = std::weak_ptr<rpc::Stream>(stream)] {
-    context.OnLoop([weak_slot, weak](const State& /*state*/) {
+                                 weak = std::weak_ptr<rpc::Stream>(stream)](const Error& error) {
+    context.OnLoop([weak_slot, weak, error](const State& /*state*/) {
       const auto observer = weak_slot.lock();
       if (observer != nullptr && *observer != nullptr) (*observer)->Close();
-      if (const auto open = weak.lock()) open->Finish(errors::NoLeader());
+      if (const auto open = weak.lock()) open->Finish(error);
     });
   });
   stream->OnMessage([&context, slot, weak = std::weak_ptr<rpc::Stream>(stream),

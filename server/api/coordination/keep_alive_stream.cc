@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
+#include "server/api/admission/draining.h"
 #include "server/api/admission/stream_throttle.h"
 #include "server/api/caller_identity.h"
 #include "server/api/coordination/lease_renewal.h"
@@ -114,14 +114,18 @@ class KeepAliveStream : public std::enable_shared_from_this<KeepAliveStream> {
 void ServeKeepAlives(const Context& context, LeaderWatch& leader_watch, RenewalForwarder& forwarder,
                      const StreamPtr& stream) {
   auto alive = std::make_shared<KeepAliveStream>(stream, forwarder);
-  leader_watch.Register(stream, [&context, renewals = std::weak_ptr(alive)] {
-    context.node->Post([renewals] {
-      if (const auto open = renewals.lock()) open->End(errors::NoLeader());
+  leader_watch.Register(stream, [&context, renewals = std::weak_ptr(alive)](const Error& error) {
+    context.node->Post([renewals, error] {
+      if (const auto open = renewals.lock()) open->End(error);
     });
   });
   stream->OnMessage([&context, alive, weak = std::weak_ptr(stream)](const std::string& message) {
     const StreamPtr open = weak.lock();
     if (open == nullptr) return;
+    if (auto reason = ReasonToMove(context.fitness->verdict(), *open)) {
+      open->Finish(std::move(*reason));  // here, because the Raft loop may be blocked
+      return context.node->Post([alive] { alive->End({}); });
+    }
     etcdserverpb::LeaseKeepAliveRequest request;
     if (!request.ParseFromString(message)) {
       ++context.usage->failed_lease_streams;

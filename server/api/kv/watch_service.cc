@@ -237,9 +237,9 @@ void Watch(const Context& context, LeaderWatch& leader_watch,
            const std::shared_ptr<RecentBatches>& batches, const StreamPtr& stream) {
   auto watch = std::make_shared<WatchStream>(context, stream, batches);
   const auto on_loop = [&context](auto task) { context.OnLoop(std::move(task)); };
-  leader_watch.Register(stream, [on_loop, weak = std::weak_ptr(watch)] {
-    on_loop([weak](const State& state) {
-      if (const auto alive = weak.lock()) alive->Close(state, errors::NoLeader());
+  leader_watch.Register(stream, [on_loop, weak = std::weak_ptr(watch)](const Error& error) {
+    on_loop([weak, error](const State& state) {
+      if (const auto alive = weak.lock()) alive->Close(state, error);
     });
   });
   on_loop([watch](const State& state) { watch->Open(state); });

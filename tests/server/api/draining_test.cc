@@ -17,21 +17,17 @@ class DrainingTest : public testing::Test {
     member_.context.fitness->Publish(verdict_, {});
   }
   std::string Call(const std::string& path, const google::protobuf::Message& request) {
-    const auto call = CallMethod(member_.router, path, request.SerializeAsString(), client_);
+    const auto call = std::make_shared<TestCall>(path, request.SerializeAsString(), client_);
+    if (timeout_) call->ends = net::EventLoop::Now() + *timeout_;
+    member_.router.FindMethod(path)->second.unary(call);
     member_.node.Run();
     member_.reply = call->reply.value_or("");
     if (call->refusal) return call->refusal->message;
     return call->reply ? "ok" : "no answer";
   }
   bool RefusesStream(const std::string& path) const {
-    ClientStream stream(path, client_);
-    return TurnAway(verdict_, stream);
-  }
-  bool Interrupts(std::string_view path, const fitness::Verdict& before = {}) const {
-    rpc::RequestHeaders headers;
-    headers.Add(":path", path);
-    for (const auto& [name, value] : client_) headers.Add(name, value);
-    return IsInterrupted(before, verdict_, headers);
+    const ClientStream stream(path, client_);
+    return ReasonToMove(verdict_, stream).has_value();
   }
   std::string Get(bool serializable) {
     etcdserverpb::TxnRequest txn;
@@ -53,6 +49,7 @@ class DrainingTest : public testing::Test {
 
   WholeMember member_;
   fitness::Verdict verdict_;
+  std::optional<std::chrono::seconds> timeout_;
   TestCall::Metadata client_ = {{"client-api-version", "3.6.0"}, {"user-agent", "grpc-c++/1.51.1"}};
 };
 
@@ -78,13 +75,11 @@ TEST_F(DrainingTest, TheGoClientGetsTheErrorAfterWhichItRetriesAWrite) {
 
 TEST_F(DrainingTest, AClientThatMayNotRetryIsNeverTurnedAway) {
   Become(UnfitReason::kDiskStalled, /*loop_blocked=*/true);
-  verdict_.prolonged = true;
   for (const char* agent : {"", "grpc-go/1.82.1", "grpc-python/1.86.0"}) {
     client_ = {{"user-agent", agent}, {"hasleader", "true"}};
     EXPECT_EQ(Put(), "ok");
     EXPECT_EQ(Get(false), "ok");
-    for (const char* path : {kWatch, kKeepAlive})
-      EXPECT_FALSE(RefusesStream(path) || Interrupts(path));
+    for (const char* path : {kWatch, kKeepAlive}) EXPECT_FALSE(RefusesStream(path));
   }
 }
 
@@ -94,26 +89,42 @@ TEST_F(DrainingTest, ARecoveredMemberServesBeforeItIsReady) {
   EXPECT_FALSE(member_.context.fitness->CheckServes().ok());
 }
 
-TEST_F(DrainingTest, InterruptsOnlyWhatItsClientResumes) {
-  Become(UnfitReason::kLagging);
-  for (const char* path :
-       {"/etcdserverpb.KV/Put", "/v3lockpb.Lock/Lock", "/v3electionpb.Election/Observe"})
-    EXPECT_FALSE(Interrupts(path)) << path;
-  EXPECT_TRUE(Interrupts("/etcdserverpb.KV/Range"));
-  EXPECT_FALSE(Interrupts("/etcdserverpb.KV/Range", /*before=*/verdict_));
-  EXPECT_FALSE(Interrupts(kWatch));
-  verdict_.prolonged = true;
-  EXPECT_TRUE(Interrupts(kWatch));
-  verdict_.prolonged = false;
+// Refusals used up its 100 retries in half a minute, and a read failed long before its deadline.
+TEST_F(DrainingTest, AReadOfTheGoClientWaitsIfItsRetriesWouldNotLastUntilItsDeadline) {
+  client_["user-agent"] = "grpc-go/1.82.1";
+  Become(UnfitReason::kNoLeader);
+  etcdserverpb::RangeRequest range;
+  range.set_key("a");
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), "ok");
+  timeout_ = std::chrono::minutes(2);
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), "ok");
+  timeout_ = std::chrono::seconds(5);
+  EXPECT_EQ(FindUnfitTag(Call("/etcdserverpb.KV/Range", range)), UnfitReason::kNoLeader);
+}
+
+TEST_F(DrainingTest, AStreamThatRequiresALeaderEndsWhenEtcdEndsItButMayBeResumed) {
   client_["hasleader"] = "true";
-  EXPECT_TRUE(Interrupts(kWatch));
+  LeaderWatch leader_watch(member_.context);
+  const auto watch = std::make_shared<ClientStream>(kWatch, client_);
+  const auto observer = std::make_shared<ClientStream>("/v3electionpb.Election/Observe", client_);
+  for (const auto& stream : {watch, observer})
+    leader_watch.Register(stream, [stream](const Error& error) { stream->Finish(error); });
+  Become(UnfitReason::kNoLeader);
+  member_.node.leads = MemberId{};
+  leader_watch.Poll();
+  leader_watch.Poll();
+  EXPECT_FALSE(watch->end.has_value());
+  leader_watch.Poll();
+  ASSERT_TRUE(watch->end.has_value() && observer->end.has_value());
+  EXPECT_EQ(FindUnfitTag(watch->end->error().message), UnfitReason::kNoLeader);
+  EXPECT_EQ(observer->end->error().message, "etcdserver: no leader");
 }
 
 TEST_F(DrainingTest, RenewalsGoOnWhileTheyCanBeForwarded) {
   Become(UnfitReason::kDiskStalled);
-  EXPECT_TRUE(RefusesStream(kKeepAlive) && Interrupts(kKeepAlive));
+  EXPECT_TRUE(RefusesStream(kKeepAlive));
   verdict_.reaches_leader = true;
-  EXPECT_FALSE(RefusesStream(kKeepAlive) || Interrupts(kKeepAlive));
+  EXPECT_FALSE(RefusesStream(kKeepAlive));
 }
 
 TEST_F(DrainingTest, AFullDiskTurnsAwayOnlyWhatNeedsSpace) {

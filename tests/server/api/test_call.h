@@ -30,7 +30,7 @@ class TestCall final : public rpc::UnaryCall {
     return found == metadata_.end() ? std::string_view() : found->second;
   }
   bool has_metadata(std::string_view name) const override { return metadata_.contains(name); }
-  std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
+  std::optional<std::chrono::steady_clock::time_point> deadline() const override { return ends; }
   const std::string& remote_address() const override { return address; }
   const std::optional<tls::TlsPeer>& tls() const override { return tls_peer; }
   net::EventLoop& loop() const override {
@@ -63,6 +63,7 @@ class TestCall final : public rpc::UnaryCall {
   }
 
   std::string address = "10.0.0.7:41022";
+  std::optional<std::chrono::steady_clock::time_point> ends;
   std::optional<tls::TlsPeer> tls_peer;
   net::EventLoop* event_loop = nullptr;  // most handlers need none
   std::optional<std::string> reply;

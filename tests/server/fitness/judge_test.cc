@@ -80,6 +80,7 @@ TEST_F(JudgeTest, ASlowMemberServesUntilCallsWouldTimeOut) {
     const Verdict verdict = RunFor(2 * judge_.interval()).verdict;
     EXPECT_TRUE(verdict.drains);
     EXPECT_EQ(verdict.refuses, lag == 6);
+    EXPECT_TRUE(verdict.reaches_leader) << "a renewal does not wait for its apply";
   }
 }
 
@@ -93,10 +94,11 @@ TEST_F(JudgeTest, AMemberThatIsCutOffKnowsOfNoFitPeer) {
 TEST_F(JudgeTest, AFullDiskRaisesTheAlarmOnlyIfNoMajorityHasRoom) {
   vitals_.disk_full = true;
   EXPECT_FALSE(RunFor(judge_.interval()).raise_no_space) << "nobody has answered yet";
-  EXPECT_EQ(
-      RunFor(seconds(1)).verdict,
-      (Verdict{
-          .unfit = UnfitReason::kDiskFull, .drains = true, .refuses = true, .has_fit_peer = true}));
+  EXPECT_EQ(RunFor(seconds(1)).verdict, (Verdict{.unfit = UnfitReason::kDiskFull,
+                                                 .drains = true,
+                                                 .refuses = true,
+                                                 .has_fit_peer = true,
+                                                 .reaches_leader = true}));
   EXPECT_FALSE(RunFor(seconds(60)).raise_no_space);
   third_.kind = Kind::kDown;
   EXPECT_FALSE(RunFor(seconds(5)).raise_no_space) << "it may be restarting";

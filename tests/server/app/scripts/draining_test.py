@@ -68,17 +68,22 @@ class DrainingTest(MembersTest):
         http("/v3/lock/unlock", {"key": held})
         self.assertEqual(waiter.result()[0], 200)
 
-    def test_a_stream_outlasts_a_goaway_but_not_a_stop(self):
+    def test_a_watch_outlasts_a_goaway_but_not_a_stop(self):
+        """The Go client's watches were ended or refused, and failed if their revision had been compacted."""
         self.start(size=3)
         channel = self.channel("grpc-go/1")
-        staying, leaving = self.grpc_watch(channel), self.grpc_watch(channel, GO_METADATA)
+        early = self.grpc_watch(channel, GO_METADATA)
         self.cut_off()
-        self.assertIn("unfit:", leaving.details())
+        read = channel.unary_unary("/etcdserverpb.KV/Range")
+        self.assertIn("unfit:", read.future(PUT_REQUEST, 5, GO_METADATA).details())
+        late = self.grpc_watch(channel, GO_METADATA)
+        self.assertIn("etcdserver: request timed out", read.future(PUT_REQUEST, PATIENCE, GO_METADATA).details())
         self.signal_others(signal.SIGCONT)
         self.put()
-        self.assertIn(b"new", next(staying))
+        self.assertIn(b"new", next(early))
+        self.assertIn(b"new", next(late))
         self.members[1].terminate()
-        self.assertRaisesRegex(Exception, "the server is stopping", list, staying)
+        self.assertRaisesRegex(Exception, "the server is stopping", list, early)
 
     def test_a_stop_waits_for_neither_a_json_watch_nor_an_idle_connection(self):
         """Each made every stop last the whole drain timeout of 3 s, so one shorter stop is proof enough."""
