@@ -10,6 +10,16 @@ namespace {
 
 constexpr std::int64_t kNewLeaseSeconds = 60;
 
+etcdserverpb::TxnRequest IfWrittenAt(const std::string& key, std::int64_t revision) {
+  etcdserverpb::TxnRequest txn;
+  auto& compare = *txn.add_compare();
+  compare.set_key(key);
+  compare.set_target(etcdserverpb::Compare::MOD);
+  compare.set_result(etcdserverpb::Compare::EQUAL);
+  compare.set_mod_revision(revision);
+  return txn;
+}
+
 }  // namespace
 
 etcdserverpb::LeaseGrantRequest NewLease() {
@@ -30,6 +40,7 @@ Contender::Step Contender::Answered(const etcdserverpb::LeaseGrantResponse& answ
 
 // The transaction also counts the keys in the queue, which is cheap however many there are.
 Contender::Step Contender::Take() {
+  phase_ = Phase::kTaking;
   key_ = proto::WaiterKey(enqueue_.name, enqueue_.lease.value);
   etcdserverpb::TxnRequest txn =
       proto::MakeEnqueueTxn(enqueue_.name, enqueue_.lease.value, enqueue_.value);
@@ -44,7 +55,8 @@ Contender::Step Contender::Take() {
 
 Contender::Step Contender::Answered(const etcdserverpb::TxnResponse& answer) {
   if (phase_ == Phase::kTaking) return Taken(answer);
-  if (!answer.succeeded()) return Lost();
+  if (!answer.succeeded()) return Take();  // the key was deleted or written meanwhile
+  written_ = Revision{answer.header().revision()};
   return FindPredecessor();
 }
 
@@ -52,21 +64,23 @@ Contender::Step Contender::Taken(const etcdserverpb::TxnResponse& answer) {
   header_ = answer.header();
   alone_ = answer.responses(1).response_range().count() == 1;
   if (answer.succeeded()) {
-    created_ = Revision{answer.header().revision()};
+    created_ = written_ = Revision{answer.header().revision()};
     return FindPredecessor();
   }
   const mvccpb::KeyValue& own = answer.responses(0).response_range().kvs(0);
   created_ = Revision{own.create_revision()};
-  return enqueue_.election && own.value() != enqueue_.value ? Proclaim() : FindPredecessor();
+  return TakeOver(own);
 }
 
-Contender::Step Contender::Proclaim() {
-  phase_ = Phase::kProclaiming;
-  etcdserverpb::TxnRequest txn = proto::IfCreatedAt(key_, created_.value);
+// This is a request of its own, because the first one may be applied long after its call has ended.
+Contender::Step Contender::TakeOver(const mvccpb::KeyValue& own) {
+  phase_ = Phase::kTakingOver;
+  etcdserverpb::TxnRequest txn = IfWrittenAt(key_, own.mod_revision());
   auto& put = *txn.add_success()->mutable_request_put();
   put.set_key(key_);
-  put.set_value(enqueue_.value);
-  put.set_lease(enqueue_.lease.value);
+  const bool proclaims = enqueue_.election && own.value() != enqueue_.value;
+  put.set_value(proclaims ? enqueue_.value : own.value());
+  put.set_lease(proclaims ? enqueue_.lease.value : own.lease());
   return txn;
 }
 
@@ -107,20 +121,21 @@ Contender::Step Contender::AtFront() const {
 }
 
 Contender::Step Contender::Lost() {
-  created_ = Revision{};
+  written_ = Revision{};
   return enqueue_.election ? errors::ElectionNotLeader() : errors::SessionExpired();
 }
 
 std::optional<Dequeue> Contender::Leave() {
-  const Revision created = std::exchange(created_, Revision{});
-  if (created == Revision{}) return std::nullopt;
-  Dequeue dequeue{.first = proto::MakeDequeueTxn(key_, created.value), .retry = {}};
+  const Revision written = std::exchange(written_, Revision{});
+  if (written == Revision{}) return std::nullopt;
+  Dequeue dequeue{.first = IfWrittenAt(key_, written.value), .retry = {}};
+  dequeue.first.add_success()->mutable_request_delete_range()->set_key(key_);
   auto& none_is_older = *dequeue.retry.add_compare();
   none_is_older.set_key(proto::QueuePrefix(enqueue_.name));
   none_is_older.set_range_end(proto::QueueEnd(enqueue_.name));
   none_is_older.set_target(etcdserverpb::Compare::CREATE);
   none_is_older.set_result(etcdserverpb::Compare::GREATER);
-  none_is_older.set_create_revision(created.value - 1);
+  none_is_older.set_create_revision(created_.value - 1);
   *dequeue.retry.add_failure()->mutable_request_txn() = dequeue.first;
   return dequeue;
 }

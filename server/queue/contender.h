@@ -14,6 +14,10 @@
 // Each client waits only for the one directly before it, so deleting a key wakes only one client. A
 // client that is alone in its queue is at the front after the first answer.
 //
+// A lease has one key in a queue, so a client that repeats its call finds the key of the earlier
+// one, whose deletion may still be on its way. The later call takes the key over by writing it
+// again, and a call deletes a key only while the last write is its own.
+//
 // Thread: values.
 // Source: etcd client/v3/concurrency/{mutex,election,key,session}.go (behaviour).
 #pragma once
@@ -54,8 +58,8 @@ struct Deletion {
 // The requests that delete a client's key.
 struct Dequeue {
   etcdserverpb::TxnRequest first;
-  // Spares a key that has reached the front. By the time of a retry, the client may have asked
-  // another member with the same lease, and hold the lock with this very key.
+  // Spares a key that has reached the front. By the time of a retry, the client may hold the lock
+  // with this very key through etcd or an earlier release, which take a key over without a write.
   etcdserverpb::TxnRequest retry;
 };
 
@@ -78,15 +82,15 @@ class Contender {
   // can no longer be watched.
   Step FindPredecessor();
 
-  // Returns nullopt if the client has no key.
+  // Returns nullopt if this call has not written the key.
   std::optional<Dequeue> Leave();
 
  private:
-  enum class Phase : std::uint8_t { kTaking, kProclaiming, kLooking, kConfirming };
+  enum class Phase : std::uint8_t { kTaking, kTakingOver, kLooking, kConfirming };
 
   Step Take();
   Step Taken(const etcdserverpb::TxnResponse& answer);
-  Step Proclaim();
+  Step TakeOver(const mvccpb::KeyValue& own);
   Step Confirm();
   Step Confirmed(const etcdserverpb::RangeResponse& answer);
   Step AtFront() const;
@@ -95,7 +99,8 @@ class Contender {
   EnqueueRequest enqueue_;
   Phase phase_ = Phase::kTaking;
   std::string key_;
-  Revision created_;  // 0: the key was not created yet, or is lost
+  Revision created_;
+  Revision written_;  // by this call; 0: not yet, or the key is lost
   bool alone_ = false;
   bool waited_ = false;
   etcdserverpb::ResponseHeader header_;  // for the client's answer

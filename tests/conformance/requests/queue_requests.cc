@@ -17,6 +17,7 @@ constexpr std::int64_t kTtl = 1000;  // seconds: no lease expires during a test
 }  // namespace
 
 Step QueueRequests::Next(RandomRequests& random, int members, std::int64_t revision) {
+  queued_ = queued_ || may_have_key_;
   if (std::exchange(may_have_key_, false) && created_ == 0) created_ = revision;
   Step step;
   if (!running()) {
@@ -34,6 +35,7 @@ QueueRequests::MessagePtr QueueRequests::Begin(RandomRequests& random, std::stri
   lease_ = kFirstLease + random.Draw(3);
   name_ = "queue" + std::to_string(lease_);
   created_ = 0;
+  queued_ = false;
   path = "/etcdserverpb.Lease/LeaseGrant";
   etcdserverpb::LeaseGrantRequest grant;
   grant.set_id(lease_);
@@ -58,6 +60,7 @@ QueueRequests::MessagePtr QueueRequests::Make(RandomRequests& random, std::strin
       v3lockpb::UnlockRequest unlock;
       if (random.Draw(8) > 0) unlock.set_key(proto::WaiterKey(name_, lease_));
       created_ = 0;
+      queued_ = queued_ && unlock.key().empty();
       return Boxed(unlock);
     }
     case 2:
@@ -68,6 +71,7 @@ QueueRequests::MessagePtr QueueRequests::Make(RandomRequests& random, std::strin
       v3electionpb::ProclaimRequest proclaim;
       if (random.Draw(8) > 0) *proclaim.mutable_leader() = Leader(random);
       proclaim.set_value(std::to_string(random.Draw(3)));
+      queued_ = true;  // with revision 0, it creates the key
       return Boxed(proclaim);
     }
     case 5: {
@@ -90,7 +94,7 @@ QueueRequests::MessagePtr QueueRequests::MakeLock(RandomRequests& random, std::s
   path = "/v3lockpb.Lock/Lock";
   v3lockpb::LockRequest lock;
   lock.set_name(name_);
-  lock.set_lease(random.Draw(8) > 0 ? lease_ : kUnknownLease);
+  lock.set_lease(random.Draw(8) > 0 && !queued_ ? lease_ : kUnknownLease);
   may_have_key_ = lock.lease() == lease_;
   return Boxed(lock);
 }
@@ -100,7 +104,7 @@ QueueRequests::MessagePtr QueueRequests::MakeCampaign(RandomRequests& random, st
   v3electionpb::CampaignRequest campaign;
   campaign.set_name(name_);
   campaign.set_lease(random.Draw(8) > 0 ? lease_ : kUnknownLease);
-  campaign.set_value(std::to_string(random.Draw(3)));
+  campaign.set_value(std::to_string(random.Draw(3)) + "." + std::to_string(left_));
   may_have_key_ = campaign.lease() == lease_;
   return Boxed(campaign);
 }

@@ -3,6 +3,9 @@
 // A run has a queue and a lease of its own, so no request waits for another client. The run ends by
 // revoking the lease, which deletes its key: etcd sorts more than twelve rows in an unspecified
 // order, and the other requests use twelve keys.
+//
+// A call that finds its key writes it again on Quorate, and on etcd only if the value changes. So
+// the run's lease locks only while it has no key, and each of its campaigns has a new value.
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -39,6 +42,7 @@ class QueueRequests {
   std::string name_;
   std::int64_t created_ = 0;   // the revision at which the run's key was created, as far as known
   bool may_have_key_ = false;  // the last request may have created the key
+  bool queued_ = false;        // any request since the last Unlock may have created it
 };
 
 }  // namespace quorate::test

@@ -86,7 +86,43 @@ TEST_F(LockTest, TheKeyOfACancelledWaiterIsDeletedOnceTheMemberCanWrite) {
   EXPECT_TRUE(environment_.later.empty());
 }
 
-TEST_F(LockTest, ARetriedDeletionNeverTakesTheLockFromItsHolder) {
+// A member that had been cut off deleted the key, and the waiter got "session is expired".
+TEST_F(LockTest, ALateDeletionSparesAKeyThatALaterCallHasTakenOver) {
+  Lock("jobs", 10);
+  const auto first_call = Lock("jobs", 11);
+  const auto behind = Lock("jobs", 12);
+  node_.refuses = true;
+  first_call->Cancel();
+  node_.Run();
+  node_.refuses = false;
+  const auto later_call = Lock("jobs", 11);
+  environment_.RunLater();
+  EXPECT_EQ(Keys(), "jobs/a= jobs/b= jobs/c=");
+  Unlock("jobs/a");
+  EXPECT_EQ(End(later_call), "answered");
+  EXPECT_EQ(End(behind), "waits");
+}
+
+TEST_F(LockTest, ACallThatHasTakenOverAKeyDeletesItWhenItIsCanceled) {
+  Lock("jobs", 10);
+  Lock("jobs", 11);
+  Lock("jobs", 11)->Cancel();
+  node_.Run();
+  EXPECT_EQ(Keys(), "jobs/a=");
+}
+
+// The client repeats its call before the member has learned that the first one created the key.
+TEST_F(LockTest, ACallThatIsRepeatedAtOnceHoldsTheLockWithAKey) {
+  v3lockpb::LockRequest request;
+  request.set_name("jobs");
+  request.set_lease(10);
+  CallMethod(router_, "/v3lockpb.Lock/Lock", request.SerializeAsString())->Cancel();
+  EXPECT_EQ(End(Lock("jobs", 10)), "answered");
+  EXPECT_EQ(Keys(), "jobs/a=");
+}
+
+// Through etcd, the client would hold the lock without having written the key again.
+TEST_F(LockTest, ARetriedDeletionSparesAKeyAtTheFront) {
   Lock("jobs", 10);
   const auto second = Lock("jobs", 11);
   node_.refuses = true;
@@ -94,7 +130,6 @@ TEST_F(LockTest, ARetriedDeletionNeverTakesTheLockFromItsHolder) {
   node_.Run();
   node_.refuses = false;
   Unlock("jobs/a");
-  EXPECT_EQ(End(Lock("jobs", 11)), "answered");
   environment_.RunLater();
   EXPECT_EQ(Keys(), "jobs/b=");
 }

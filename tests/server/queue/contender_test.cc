@@ -28,8 +28,16 @@ TxnResponse Had(std::int64_t created, const std::string& value, std::int64_t pla
   answer.mutable_header()->set_revision(created + 100);
   auto& own = *answer.add_responses()->mutable_response_range()->add_kvs();
   own.set_create_revision(created);
+  own.set_mod_revision(created + 1);
   own.set_value(value);
   answer.add_responses()->mutable_response_range()->set_count(places);
+  return answer;
+}
+
+TxnResponse Written(std::int64_t revision) {
+  TxnResponse answer;
+  answer.set_succeeded(true);
+  answer.mutable_header()->set_revision(revision);
   return answer;
 }
 
@@ -50,9 +58,8 @@ std::string Text(const Contender::Step& step) {
                : "who came before " + std::to_string(range->max_create_revision() + 1) + "?";
   }
   if (const auto* txn = std::get_if<TxnRequest>(&step)) {
-    return txn->compare(0).create_revision() == 0
-               ? "take " + txn->compare(0).key()
-               : "proclaim " + txn->success(0).request_put().value();
+    return txn->compare(0).mod_revision() == 0 ? "take " + txn->compare(0).key()
+                                               : "write " + txn->success(0).request_put().value();
   }
   if (const auto* deletion = std::get_if<Deletion>(&step)) {
     return "await the end of " + deletion->key + " from " + std::to_string(deletion->from.value);
@@ -86,7 +93,8 @@ TEST(ContenderTest, AClientWaitsForTheOneDirectlyBeforeIt) {
 TEST(ContenderTest, LaterContendersDoNotMatter) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}});
   contender.Begin();
-  EXPECT_EQ(Text(contender.Answered(Had(5, "", 9))), "who came before 5?");
+  contender.Answered(Had(5, "", 9));
+  EXPECT_EQ(Text(contender.Answered(Written(106))), "who came before 5?");
   EXPECT_EQ(Text(contender.Answered(Found(200))), "jobs/a of 5 is at the front @105");
 }
 
@@ -106,16 +114,32 @@ TEST(ContenderTest, ADeletedOrRecreatedKeyLosesItsPosition) {
 TEST(ContenderTest, ACandidateReplacesTheValueOfItsKey) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}, .value = "new", .election = true});
   contender.Begin();
-  EXPECT_EQ(Text(contender.Answered(Had(5, "old", 1))), "proclaim new");
-  TxnResponse proclaimed;
-  proclaimed.set_succeeded(true);
-  EXPECT_EQ(Text(contender.Answered(proclaimed)), "jobs/a of 5 is at the front @105");
+  EXPECT_EQ(Text(contender.Answered(Had(5, "old", 1))), "write new");
+  EXPECT_EQ(Text(contender.Answered(Written(106))), "jobs/a of 5 is at the front @105");
 }
 
 TEST(ContenderTest, ALockLeavesTheValueAlone) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}});
   contender.Begin();
-  EXPECT_EQ(Text(contender.Answered(Had(5, "old", 1))), "jobs/a of 5 is at the front @105");
+  EXPECT_EQ(Text(contender.Answered(Had(5, "old", 1))), "write old");
+  EXPECT_EQ(Text(contender.Answered(Written(106))), "jobs/a of 5 is at the front @105");
+}
+
+TEST(ContenderTest, StartsAgainIfTheKeyChangesBeforeItIsTakenOver) {
+  Contender contender({.name = "jobs", .lease = LeaseId{10}});
+  contender.Begin();
+  contender.Answered(Had(5, "", 1));
+  EXPECT_EQ(Text(contender.Answered(TxnResponse())), "take jobs/a");
+  EXPECT_EQ(Text(contender.Answered(Taken(107, 1))), "jobs/a of 107 is at the front @107");
+}
+
+// The request of a canceled call was applied late, found the key of the lock's holder, and deleted
+// it.
+TEST(ContenderTest, DoesNotDeleteAKeyThatItHasOnlyFound) {
+  Contender contender({.name = "jobs", .lease = LeaseId{10}});
+  contender.Begin();
+  contender.Answered(Had(5, "", 1));
+  EXPECT_FALSE(contender.Leave().has_value());
 }
 
 TEST(ContenderTest, WithoutALeaseItAsksForOneFirst) {
@@ -133,7 +157,7 @@ TEST(ContenderTest, DeletesItsKeyOnceAndOnlyIfItWasCreated) {
   contender.Answered(Taken(5, 2));
   const auto leave = contender.Leave();
   ASSERT_TRUE(leave.has_value());
-  EXPECT_EQ(leave->first.compare(0).create_revision(), 5);
+  EXPECT_EQ(leave->first.compare(0).mod_revision(), 5);
   EXPECT_EQ(leave->first.success(0).request_delete_range().key(), "jobs/a");
   EXPECT_FALSE(contender.Leave().has_value());
 }
