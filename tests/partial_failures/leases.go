@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"quorate.dev/tests/partial_failures/cluster"
 )
 
 const leaseTTL = 10 * time.Second
@@ -31,6 +34,36 @@ func keepManyLeases(count int, through role) step {
 		client := r.newClient(greedyHost, member)
 		return r.keepLeases(&leaseSet{"greedy", client, count, r.addGoal("leases kept", count)})
 	}
+}
+
+// keepSessions starts clients whose only endpoint is this member, and clients of a Service. Each renews three leases at
+// different times on one stream. Like etcd's concurrency.Session, it takes the end of a KeepAlive as the lease's loss.
+func keepSessions(r *run, member *cluster.Member) error {
+	const leasesPerClient = 3
+	clients := []*clientv3.Client{r.newClient(quietHost, member), r.newServiceClient(member), r.newServiceClient(member)}
+	survivors := r.addGoal("sessions kept", leasesPerClient*len(clients))
+	for range leasesPerClient {
+		for i, client := range clients {
+			lease, err := client.Grant(r.ctx, int64(leaseTTL.Seconds()))
+			if err != nil {
+				return fmt.Errorf("grant a session's lease: %w", err)
+			}
+			r.greedy.Go(func() {
+				renewals, _ := client.KeepAlive(r.greedy.ctx, lease.ID) // after an error, the channel is closed
+				outlasted := sync.OnceFunc(func() { survivors.Add(1) })
+				for granted := time.Now(); <-renewals != nil; {
+					if time.Since(granted) > leaseTTL+leaseTTL/2 {
+						outlasted()
+					}
+				}
+				if r.greedy.ctx.Err() == nil {
+					r.failures.add("client %d lost a session", i)
+				}
+			})
+		}
+		sleep(r.ctx, leaseTTL/3/leasesPerClient)
+	}
+	return nil
 }
 
 // keepLeases grants the leases, and renews them until they are verified.

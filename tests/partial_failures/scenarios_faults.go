@@ -20,6 +20,13 @@ var faultScenarios = []scenario{
 		load:        []step{on(leader, delaySyncs(cluster.Forever), expectUnfit("DiskStalled"))},
 	},
 	{
+		name:        "leases-stalled-leader",
+		description: "the leader's syncs hang, and its clients must hear of each renewal in time",
+		disk:        cluster.DelayedDisk,
+		holdsWatch:  true,
+		load:        []step{on(leader, keepSessions, delaySyncs(cluster.Forever))},
+	},
+	{
 		name:        "disk-stall-follower",
 		description: "a follower's syncs hang",
 		disk:        cluster.DelayedDisk,

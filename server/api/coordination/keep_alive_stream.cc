@@ -49,16 +49,11 @@ class KeepAliveStream : public std::enable_shared_from_this<KeepAliveStream> {
 
   // `number` counts the requests of the stream from 0.
   void Renew(const State& state, LeaseId lease, std::size_t number) {
-    const auto done = [&state, self = shared_from_this(), lease,
-                       number](const Result<std::int64_t>& ttl) {
-      self->Renewed(state, lease, number, ttl);
-    };
-    RenewAsLeader(state, {lease},
-                  [&state, &forwarder = forwarder_, lease, done](const RenewedTtls& ttls) {
-                    if (ttls.ok()) return done(ttls->front());
-                    if (state.lessor->primary()) return done(ttls.error());
-                    forwarder.Forward(state, lease, done);
-                  });
+    forwarder_.Renew(
+        state, lease,
+        [&state, self = shared_from_this(), lease, number](const Result<std::int64_t>& ttl) {
+          self->Renewed(state, lease, number, ttl);
+        });
   }
 
   void Renewed(const State& state, LeaseId lease, std::size_t number,

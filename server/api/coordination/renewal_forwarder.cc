@@ -33,8 +33,28 @@ Result<std::int64_t> TtlInSingleAnswer(const Result<std::string>& body) {
 
 }  // namespace
 
-void RenewalForwarder::Forward(const State& state, LeaseId lease, Done done) {
-  waiting_.push_back({lease, std::move(done), state.clock->Now() + timeout_});
+void RenewalForwarder::Renew(const State& state, LeaseId lease, Done done) {
+  Renewal renewal{lease, std::move(done), state.clock->Now() + timeout_};
+  if (state.lessor->primary()) return RenewHere(state, std::move(renewal));
+  Forward(state, std::move(renewal));
+}
+
+void RenewalForwarder::RenewHere(const State& state, Renewal renewal) {
+  const std::uint64_t number = ++last_number_;
+  const LeaseId lease = renewal.lease;
+  confirming_.emplace(number, std::move(renewal));
+  RenewAsLeader(state, {lease}, [this, &state, number](const RenewedTtls& ttls) {
+    auto found = confirming_.extract(number);
+    if (found.empty()) return;  // it was forwarded
+    if (ttls.ok()) return found.mapped().done(ttls->front());
+    if (state.lessor->primary()) return found.mapped().done(ttls.error());
+    Forward(state, std::move(found.mapped()));
+  });
+  WatchLeader(state);
+}
+
+void RenewalForwarder::Forward(const State& state, Renewal renewal) {
+  waiting_.push_back(std::move(renewal));
   if (std::exchange(send_posted_, true)) return;
   state.OnLoop([this](const State& later) {  // after the other renewals of this turn
     send_posted_ = false;
@@ -113,9 +133,14 @@ void RenewalForwarder::FailOverdue(const State& state) {
 }
 
 void RenewalForwarder::WatchLeader(const State& state) {
-  if (in_flight_.empty() || std::exchange(watches_leader_, true)) return;
+  if ((in_flight_.empty() && confirming_.empty()) || std::exchange(watches_leader_, true)) return;
   state.environment->After(kRenewalRetryInterval, [this, &state] {
     watches_leader_ = false;
+    // Their confirmation waits for this member to apply, which it cannot while its disk stalls.
+    if (!state.lessor->primary()) {
+      for (auto& [number, renewal] : std::exchange(confirming_, {}))
+        waiting_.push_back(std::move(renewal));
+    }
     const MemberId leader = state.node->leader();
     for (auto next = in_flight_.begin(); next != in_flight_.end();) {
       const auto request = next++;

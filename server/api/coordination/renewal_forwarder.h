@@ -1,8 +1,8 @@
-// RenewalForwarder: sends the lease renewals of a follower's clients to the leader, in batches.
+// RenewalForwarder: takes the lease renewals of this member's clients to the leader.
 //
-// A leader that does not know batches (etcd, or an earlier release) gets one request for each
-// lease. When the leader changes, unanswered renewals go to the new one at once: the old one may
-// hang.
+// A follower sends them in batches. A leader that does not know batches (etcd, or an earlier
+// release) gets one request for each lease. When the leader changes, unanswered renewals go to the
+// new one at once: the old one may hang, even if it is this member.
 //
 // A renewal fails after its own timeout, as on etcd. Patroni takes an earlier error as fatal, and
 // Node's client tries no other member before the error.
@@ -29,7 +29,7 @@ class RenewalForwarder {
   using Done = std::function<void(const Result<std::int64_t>&)>;
   explicit RenewalForwarder(std::chrono::nanoseconds timeout) : timeout_(timeout) {}
 
-  void Forward(const State& state, LeaseId lease, Done done);
+  void Renew(const State& state, LeaseId lease, Done done);
 
  private:
   struct Renewal {
@@ -43,6 +43,8 @@ class RenewalForwarder {
     std::vector<Renewal> renewals;
   };
 
+  void RenewHere(const State& state, Renewal renewal);
+  void Forward(const State& state, Renewal renewal);
   void SendWaiting(const State& state);
   void Send(const State& state, bool is_batch);
   void Receive(const State& state, std::uint64_t number, const Result<std::string>& body);
@@ -51,6 +53,7 @@ class RenewalForwarder {
   void FailOverdue(const State& state);
 
   const std::chrono::nanoseconds timeout_;
+  std::map<std::uint64_t, Renewal> confirming_;  // by this member as the leader
   std::deque<Renewal> waiting_;
   std::map<std::uint64_t, Request> in_flight_;
   std::uint64_t last_number_ = 0;

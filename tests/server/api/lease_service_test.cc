@@ -335,6 +335,37 @@ TEST_F(KeepAliveStreamTest, ANewLeaderGetsTheRenewalsThatTheOldOneHasNotAnswered
   EXPECT_EQ(Answers(*stream), "7=10 ");
 }
 
+// A leader with a stalled disk handed over, but a renewal that it had begun waited for its own
+// apply until the request timeout. It held up the later responses, and the client gave up a lease.
+TEST_F(KeepAliveStreamTest, ALeaderThatStepsDownForwardsTheRenewalsThatItHasNotAnswered) {
+  const auto stream = Open(false);
+  Renew(*stream, {7});
+  environment_.RunLater();
+  EXPECT_TRUE(environment_.questions.empty());
+  const auto stalled = std::exchange(node_.reads, {});
+  lessor_.Demote();
+  node_.state.leader = MemberId{3};
+  environment_.RunLater();
+  ASSERT_EQ(environment_.questions.size(), 1U);
+  AnswerQuestion(0);
+  EXPECT_EQ(Answers(*stream), "7=10 ");
+  stalled.at(0)(errors::TimedOutWaitingForApply());
+  EXPECT_FALSE(stream->end.has_value());
+  EXPECT_EQ(environment_.questions.size(), 1U);
+}
+
+TEST_F(KeepAliveStreamTest, AMemberThatCannotForwardARenewalTurnsTheGoClientAway) {
+  lessor_.Demote();
+  const auto stream = streams_.emplace_back(
+      OpenStream(router_, "/etcdserverpb.Lease/LeaseKeepAlive",
+                 {{"client-api-version", "3.6"}, {"user-agent", "grpc-go/1.82.1"}}));
+  context_.fitness->Publish({.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}, {});
+  Renew(*stream, {7});
+  ASSERT_TRUE(stream->end.has_value() && !stream->end->ok());
+  EXPECT_EQ(FindUnfitTag(stream->end->error().message), UnfitReason::kNoLeader);
+  EXPECT_TRUE(environment_.questions.empty());
+}
+
 TEST_F(KeepAliveStreamTest, EachRenewalFailsAfterItsOwnTimeout) {
   lessor_.Demote();
   const auto earlier = Open(false);
