@@ -85,9 +85,9 @@ int LeaseStatus(const Error& error) {
   return 400;
 }
 
-using LeaseAnswerer = void (*)(const api::Context&, std::string_view, api::PeerAnswer);
+using LeaseAnswerer = std::function<void(const api::Context&, std::string_view, api::PeerAnswer)>;
 
-void Lease(const api::Context& context, const ExchangePtr& exchange, LeaseAnswerer answer) {
+void Lease(const api::Context& context, const ExchangePtr& exchange, const LeaseAnswerer& answer) {
   if (!Expect(context, exchange, "POST")) return;
   exchange->ReadBody(kLeaseBytesMax, [&context, exchange, answer](const Result<std::string>& body) {
     if (!body.ok() && body.error().code == Code::kResourceExhausted) {
@@ -105,6 +105,14 @@ void Lease(const api::Context& context, const ExchangePtr& exchange, LeaseAnswer
       Respond(context, exchange, std::move(response));
     });
   });
+}
+
+void RenewalBatch(const api::Context& context, const ExchangePtr& exchange) {
+  Lease(context, exchange,
+        [query = std::string(exchange->request().query())](
+            const api::Context& leader, std::string_view body, api::PeerAnswer done) {
+          api::AnswerPeerRenewalBatch(leader, query, body, std::move(done));
+        });
 }
 
 void Promote(const api::Context& context, const ExchangePtr& exchange, std::string_view id_text) {
@@ -216,8 +224,7 @@ http::HttpServer::Handler MakePeerHandler(const api::Context& context, peer::Tra
     if (path == "/members/hashkv") return AnswerHashKv(context, exchange);
     if (path.starts_with(kPromote)) return Promote(context, exchange, path.substr(kPromote.size()));
     if (path == "/leases") return Lease(context, exchange, api::AnswerPeerKeepAlive);
-    if (path == api::kRenewalBatchPath)
-      return Lease(context, exchange, api::AnswerPeerRenewalBatch);
+    if (path == api::kRenewalBatchPath) return RenewalBatch(context, exchange);
     if (path == "/leases/internal") return Lease(context, exchange, api::AnswerPeerTimeToLive);
     if (path == "/version") return Version(context, exchange);
     if (path == "/downgrade/enabled") return DowngradeEnabled(context, exchange);

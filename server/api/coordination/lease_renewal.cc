@@ -41,6 +41,24 @@ void RenewConfirmed(const State& state, const std::vector<LeaseId>& leases,
                              });
 }
 
+// Whether a linearizable read could run now. The status is exact at the start of a turn, when
+// posted tasks run. An entry that is committed but not applied may revoke the lease or change the
+// voters.
+bool IsConfirmedByFollower(const State& state, std::string_view query) {
+  if (query.empty()) return false;
+  const node::RaftStatus status = state.node->status();
+  if (status.leader != status.self || status.applied != status.committed) return false;
+  std::size_t voters = 0;
+  std::size_t confirming = 0;
+  for (const node::RaftStatus::Progress& peer : status.progress) {
+    if (peer.learner) continue;
+    ++voters;
+    if (peer.member == status.self || query == FollowerQuery(peer.member, status.term))
+      ++confirming;
+  }
+  return 2 * confirming > voters;
+}
+
 void RenewOneForPeer(const State& state, LeaseId lease, const PeerAnswer& done) {
   RenewAsLeader(state, {lease}, [&state, lease, done](const RenewedTtls& ttls) {
     if (!ttls.ok()) return done(ttls.error());
@@ -58,14 +76,19 @@ void RenewOneForPeer(const State& state, LeaseId lease, const PeerAnswer& done) 
 
 }  // namespace
 
+std::string FollowerQuery(MemberId follower, Term term) {
+  return "follower=" + ToHex(follower.value) + "&term=" + std::to_string(term.value);
+}
+
 void RenewAsLeader(const State& state, std::vector<LeaseId> leases,
-                   std::function<void(const RenewedTtls&)> done) {
+                   std::function<void(const RenewedTtls&)> done, std::string_view follower_query) {
   if (!state.lessor->primary()) return done(NotPrimary());
   auto answer = [&state, hold = state.lessor->HoldExpiry(),
                  done = std::move(done)](const RenewedTtls& ttls) {
     state.lessor->ReleaseExpiry(hold, /*has_failed=*/!ttls.ok());
     done(ttls);
   };
+  if (IsConfirmedByFollower(state, follower_query)) return RenewConfirmed(state, leases, answer);
   std::vector<LeaseId> in_time;
   for (const LeaseId lease : leases) {
     if (state.lessor->BeginRenewal(lease)) in_time.push_back(lease);
@@ -94,20 +117,25 @@ void AnswerPeerKeepAlive(const Context& context, std::string_view body, PeerAnsw
   });
 }
 
-void AnswerPeerRenewalBatch(const Context& context, std::string_view body, PeerAnswer done) {
+void AnswerPeerRenewalBatch(const Context& context, std::string_view query, std::string_view body,
+                            PeerAnswer done) {
   if (body.size() % kRenewalBytes != 0) return done(MalformedRenewal());
   std::vector<LeaseId> leases;
   for (; !body.empty(); body.remove_prefix(kRenewalBytes)) {
     leases.push_back(LeaseId{static_cast<std::int64_t>(ReadBigEndian64(body))});
   }
-  context.OnLoop([leases = std::move(leases), done = std::move(done)](const State& state) mutable {
-    RenewAsLeader(state, std::move(leases), [done](const RenewedTtls& ttls) {
-      if (!ttls.ok()) return done(ttls.error());
-      std::string answer;
-      for (const std::int64_t ttl : *ttls)
-        AppendBigEndian64(answer, static_cast<std::uint64_t>(ttl));
-      done(std::move(answer));
-    });
+  context.OnLoop([leases = std::move(leases), query = std::string(query),
+                  done = std::move(done)](const State& state) mutable {
+    RenewAsLeader(
+        state, std::move(leases),
+        [done](const RenewedTtls& ttls) {
+          if (!ttls.ok()) return done(ttls.error());
+          std::string answer;
+          for (const std::int64_t ttl : *ttls)
+            AppendBigEndian64(answer, static_cast<std::uint64_t>(ttl));
+          done(std::move(answer));
+        },
+        query);
   });
 }
 

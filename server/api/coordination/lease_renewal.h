@@ -5,8 +5,13 @@
 // request must first confirm the leadership. All waiting renewals share one round, and no lease
 // expires meanwhile.
 //
+// A follower's batch names the follower and its term. If that is the leader's term, neither has
+// voted for a successor since the renewals arrived. Where the two are a quorum, this replaces the
+// round.
+//
 // POST /leases is etcd's request for one lease. POST /leases/batch takes lease IDs, and answers
-// with the result of RenewAsLeader for each; both are big-endian numbers of 8 bytes.
+// with the result of RenewAsLeader for each; both are big-endian numbers of 8 bytes. Its optional
+// query is that of FollowerQuery.
 //
 // Errors: "not a primary lessor", and those of a linearizable read.
 // Thread: the raft+apply loop; the answers to peers may be requested on any.
@@ -16,6 +21,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -32,12 +38,17 @@ inline constexpr std::int64_t kLeaseGone = 0;
 inline constexpr std::int64_t kLeaseExpiring = -1;
 inline constexpr auto kRenewalRetryInterval = std::chrono::milliseconds(100);
 
+// "follower=8e9e05c52164694d&term=5". The term must be read after the renewals have arrived.
+std::string FollowerQuery(MemberId follower, Term term);
+
 // For each lease its TTL in seconds, or one of the two constants.
 using RenewedTtls = Result<std::vector<std::int64_t>>;
 void RenewAsLeader(const State& state, std::vector<LeaseId> leases,
-                   std::function<void(const RenewedTtls&)> done);
+                   std::function<void(const RenewedTtls&)> done,
+                   std::string_view follower_query = {});
 
 void AnswerPeerKeepAlive(const Context& context, std::string_view body, PeerAnswer done);
-void AnswerPeerRenewalBatch(const Context& context, std::string_view body, PeerAnswer done);
+void AnswerPeerRenewalBatch(const Context& context, std::string_view query, std::string_view body,
+                            PeerAnswer done);
 
 }  // namespace quorate::server::api

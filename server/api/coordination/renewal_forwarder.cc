@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kRenewalsPerBatch = 4096;
 // Each request in flight takes a connection.
-constexpr std::size_t kBatchesInFlight = 4;
+constexpr std::size_t kBatchesInFlight = 8;
 constexpr std::size_t kSingleRenewalsInFlight = 64;
 
 Result<std::int64_t> TtlInBatch(const Result<std::string>& body, std::size_t index) {
@@ -76,8 +76,11 @@ void RenewalForwarder::Send(const State& state, bool is_batch) {
     request.renewals.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   }
+  std::string target = "/leases";
   std::string body;
   if (is_batch) {
+    target = std::string(kRenewalBatchPath) + "?" +
+             FollowerQuery(state.identity.member, state.node->term());
     for (const Renewal& renewal : request.renewals) {
       AppendBigEndian64(body, static_cast<std::uint64_t>(renewal.lease.value));
     }
@@ -87,7 +90,7 @@ void RenewalForwarder::Send(const State& state, bool is_batch) {
     body = single.SerializeAsString();
   }
   state.environment->AskLeader(
-      is_batch ? kRenewalBatchPath : "/leases", std::move(body), /*token=*/"",
+      std::move(target), std::move(body), /*token=*/"",
       [this, &state, number](Result<std::string> answer) {
         state.OnLoop([this, number, answer = std::move(answer)](const State& later) {
           Receive(later, number, answer);

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "foundation/base/bytes.h"
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/api/admission/components.h"
@@ -177,6 +178,48 @@ TEST_F(PeerKeepAliveTest, AFollowerAsksNobody) {
   EXPECT_EQ(answer_->error().message, "not a primary lessor");
 }
 
+// Member 1 leads three voters in term 5, and member 4 is a learner.
+class FollowerQuorumTest : public PeerKeepAliveTest {
+ protected:
+  FollowerQuorumTest() {
+    for (const std::uint64_t id : {1U, 2U, 3U, 4U})
+      node_.state.progress.push_back({.member = MemberId{id}, .match = {}, .learner = id == 4});
+  }
+  bool NeedsRound(std::uint64_t follower, std::uint64_t term) {
+    std::string body;
+    AppendBigEndian64(body, 7);
+    answer_.reset();
+    AnswerPeerRenewalBatch(context_, FollowerQuery(MemberId{follower}, Term{term}), body,
+                           [this](Result<std::string> ttls) { answer_ = std::move(ttls); });
+    const bool waits = !answer_.has_value();
+    if (waits) Confirm({});
+    EXPECT_EQ(ReadBigEndian64(answer_.value().value()), 10U);
+    return waits;
+  }
+};
+
+TEST_F(FollowerQuorumTest, AVoterOfTheSameTermConfirmsTheLeaderOfThree) {
+  clock_.Advance(seconds(6));
+  EXPECT_FALSE(NeedsRound(2, 5));
+  clock_.Advance(seconds(9));
+  EXPECT_TRUE(lessor_.TakeExpired(1, seconds(1)).empty());
+}
+
+TEST_F(FollowerQuorumTest, NobodyElseDoes) {
+  EXPECT_TRUE(NeedsRound(2, 6)) << "it may have elected a successor";
+  EXPECT_TRUE(NeedsRound(2, 4));
+  EXPECT_TRUE(NeedsRound(4, 5)) << "a learner";
+  EXPECT_TRUE(NeedsRound(9, 5)) << "no member";
+  EXPECT_TRUE(NeedsRound(1, 5)) << "the leader counts once";
+  node_.state.progress.back().learner = false;
+  EXPECT_TRUE(NeedsRound(2, 5)) << "two of four are no quorum";
+}
+
+TEST_F(FollowerQuorumTest, ACommittedEntryIsAppliedFirstBecauseItMayRevokeTheLease) {
+  node_.state.committed = node_.state.applied + 1;
+  EXPECT_TRUE(NeedsRound(2, 5));
+}
+
 class KeepAliveStreamTest : public PeerKeepAliveTest {
  protected:
   KeepAliveStreamTest() {
@@ -214,7 +257,11 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
   void AnswerQuestion(std::size_t number) {
     const auto& [path, body, answer] = environment_.questions.at(number);
     lessor_.Promote({});
-    (path == "/leases" ? AnswerPeerKeepAlive : AnswerPeerRenewalBatch)(context_, body, answer);
+    if (path == "/leases") {
+      AnswerPeerKeepAlive(context_, body, answer);
+    } else {
+      AnswerPeerRenewalBatch(context_, /*query=*/"", body, answer);
+    }
     EXPECT_EQ(node_.reads.size(), 1U);
     Confirm({});
     lessor_.Demote();
@@ -318,8 +365,9 @@ TEST_F(KeepAliveStreamTest, ALeaderWithoutBatchesGetsSingleRequestsAndTheAnswers
   AnswerQuestion(1);
   EXPECT_EQ(Answers(*stream), "7=10 8=0 ");
   node_.state.term = Term{6};
+  context_.identity.member = MemberId{2};
   Renew(*stream, {7});
-  EXPECT_EQ(environment_.questions.back().path, kRenewalBatchPath);
+  EXPECT_EQ(environment_.questions.back().path, "/leases/batch?follower=2&term=6");
 }
 
 TEST_F(KeepAliveStreamTest, ANewLeaderGetsTheRenewalsThatTheOldOneHasNotAnswered) {
@@ -369,11 +417,11 @@ TEST_F(KeepAliveStreamTest, AMemberThatCannotForwardARenewalTurnsTheGoClientAway
 TEST_F(KeepAliveStreamTest, EachRenewalFailsAfterItsOwnTimeout) {
   lessor_.Demote();
   const auto earlier = Open(false);
-  for (int batch = 0; batch < 4; ++batch) Renew(*earlier, {7});
+  for (int batch = 0; batch < 8; ++batch) Renew(*earlier, {7});
   clock_.Advance(seconds(5));
   const auto later = Open(false);
   Renew(*later, {7});
-  ASSERT_EQ(environment_.questions.size(), 4U);
+  ASSERT_EQ(environment_.questions.size(), 8U);
   clock_.Advance(seconds(2));
   environment_.questions.at(0).answer(errors::NoLeader());
   environment_.RunLater();
@@ -382,7 +430,7 @@ TEST_F(KeepAliveStreamTest, EachRenewalFailsAfterItsOwnTimeout) {
   clock_.Advance(seconds(5));
   environment_.RunLater();
   EXPECT_TRUE(later->end.has_value()) << "although its batch has waited only 5 s";
-  AnswerQuestion(4);
+  AnswerQuestion(8);
   EXPECT_EQ(Answers(*later), "");
 }
 
