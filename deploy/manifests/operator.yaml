@@ -384,6 +384,39 @@ spec:
       'with helm upgrade if it is in the values of the release, or else with kubectl'
     reason: Forbidden
 ---
+# Warns whoever protects the cluster of a Helm release that lacks the hook. Protection in the values adds the prune annotation.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: quorate-operator-no-hook
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
+    app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.6.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [quorate.dev]
+      apiVersions: ["*"]
+      operations: [UPDATE]
+      resources: [etcdclusters]
+  matchConditions:
+  - name: becomes-protected
+    expression: object.spec.?deletionProtection.orValue(false) && !oldObject.spec.?deletionProtection.orValue(false)
+  - name: installed-by-helm
+    expression: >-
+      ['meta.helm.sh/release-name', 'helm.quorate.dev/release'].all(key, key in object.metadata.?annotations.orValue({}))
+  validations:
+  - expression: >-
+      'kustomize.toolkit.fluxcd.io/prune' in object.metadata.annotations ||
+      object.metadata.annotations['helm.quorate.dev/release'].contains('uninstallHook')
+    message: >-
+      this protects only the EtcdCluster, and helm uninstall would still delete its users;
+      set spec.deletionProtection or uninstallHook in the values of the release
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
@@ -411,3 +444,17 @@ metadata:
 spec:
   policyName: quorate-operator-uninstall
   validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: quorate-operator-no-hook
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: quorate-operator
+    app.kubernetes.io/name: quorate-operator
+    app.kubernetes.io/part-of: quorate
+    app.kubernetes.io/version: 0.6.0
+spec:
+  policyName: quorate-operator-no-hook
+  validationActions: [Warn]

@@ -72,6 +72,9 @@ inheritMetadata: null
 # Whether global.imageRegistry, global.imagePullSecrets and global.storageClass apply. By default they do if Helm can
 # see that the cluster is new or uses them already. With helm template or Argo CD it cannot, so set true.
 useGlobal: null
+# Stop helm uninstall also if spec.deletionProtection was set with kubectl, and not in these values. Every uninstall then
+# creates, watches and deletes a PodDisruptionBudget.
+uninstallHook: false
 
 test:
   # The image repository of the pod that helm test runs. If it is empty, the pod uses spec.image, or else the image

@@ -54,6 +54,7 @@ properties:
   commonLabels: {type: object, additionalProperties: {type: string}}
   commonAnnotations: {type: object, additionalProperties: {type: string}}
   inheritMetadata: {type: boolean}
+  uninstallHook: {type: boolean}
   test:
     type: object
     properties:

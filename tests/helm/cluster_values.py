@@ -199,19 +199,21 @@ class ClusterValuesTest(unittest.TestCase):
                 spec = render("commonLabels: {team: a}", *flags)["EtcdCluster"]["spec"]
             self.assertEqual("inheritedMetadata" in spec, recorded == "true")
 
-    def test_pvcs_are_listed_only_if_they_decide_something(self) -> None:
+    def test_pvcs_are_listed_only_for_the_values_for_which_chart_0_5_did(self) -> None:
+        argo = "commonAnnotations: {argocd.argoproj.io/sync-options: Prune=false}"
         with api_server(forbidden="persistentvolumeclaims") as flags:
-            self.assertIn("image", render("global: {imageRegistry: mirror.example}", *flags)["EtcdCluster"]["spec"])
-            render(GLOBAL + "storage: {storageClassName: own}", *flags)
-            render(GLOBAL + "useGlobal: true\ninheritMetadata: true\ncommonLabels: {team: a}", *flags)
-            with self.assertRaisesRegex(HelmError, "lookUpVolumes"):
-                render(GLOBAL, *flags)
+            render(EVERY_KIND, *flags)
+            render(GLOBAL + "useGlobal: true\ninheritMetadata: true\n" + argo, *flags)
+            for values in GLOBAL, argo:
+                with self.assertRaisesRegex(HelmError, "lookUpVolumes"):
+                    render(values, *flags)
 
-    def test_nulls_create_no_schedule_but_keep_that_of_chart_0_5(self) -> None:
+    def test_an_upgrade_with_nulls_neither_creates_nor_deletes_a_schedule(self) -> None:
         values = "backup: {existingStore: s, store: null, schedule: null, timeZone: null, verification: null}"
-        with api_server() as flags:
-            self.assertNotIn("EtcdBackupSchedule", render(values, *flags))
-        with api_server(*render(values).values()) as flags:
+        objects = render(values)
+        with api_server(objects["EtcdCluster"]) as flags:
+            self.assertNotIn("EtcdBackupSchedule", render(values, "--is-upgrade", *flags))
+        with api_server(*objects.values()) as flags:
             self.assertIn("EtcdBackupSchedule", render(values, "--is-upgrade", *flags))
 
     def test_under_helm_the_prune_setting_of_one_other_tool_keeps_no_user(self) -> None:
@@ -221,18 +223,20 @@ class ClusterValuesTest(unittest.TestCase):
                 objects = render(f"spec: {{deletionProtection: true}}\ncommonAnnotations: {{{own}}}", *flags)
                 self.assertEqual(record_of(objects), {name: []})
 
-    def test_the_notes_name_a_removed_user_that_the_operator_will_not_delete(self) -> None:
-        objects = render(EVERY_KIND + "\nspec: {deletionProtection: true}")
-        with api_server(*objects.values()) as flags:
-            self.assertNotIn("delete etcduser", notes(EVERY_KIND, *flags))
-            self.assertIn("delete etcduser c-app", notes("", *flags))
-            objects["EtcdUser"]["metadata"]["annotations"][RECORD] = "c/c-app"
+    def test_the_notes_name_a_removed_user_that_helm_keeps(self) -> None:
+        keep = "commonAnnotations: {helm.sh/resource-policy: keep}\n"
+        with api_server(*render(EVERY_KIND).values()) as flags:
             self.assertNotIn("delete etcduser", notes("", *flags))
+        with api_server(*render(EVERY_KIND + "\nspec: {deletionProtection: true}").values()) as flags:
+            self.assertNotIn("delete etcduser", notes(EVERY_KIND, *flags))
+            self.assertRegex(notes("", *flags), "(?s)to the operator.*delete etcduser c-app")
+        with api_server(*render(keep + EVERY_KIND).values()) as flags:
+            self.assertRegex(notes(keep, *flags), "(?s)keep their access.*delete etcduser c-app")
 
-    def test_a_helm_release_has_the_uninstall_hook_before_it_is_protected(self) -> None:
-        self.assertNotIn("PodDisruptionBudget", render(""))
+    def test_an_unprotected_release_has_the_uninstall_hook_only_if_it_asks(self) -> None:
         with api_server() as flags:
-            hook = render("", *flags)["PodDisruptionBudget"]
+            self.assertNotIn("PodDisruptionBudget", render("", *flags))
+        hook = render("uninstallHook: true")["PodDisruptionBudget"]
         self.assertEqual(hook, render("spec: {deletionProtection: true}")["PodDisruptionBudget"])
 
     def test_passwords_without_tls_must_be_asked_for(self) -> None:

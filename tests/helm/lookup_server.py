@@ -24,7 +24,6 @@ def api_server(*objects: dict[str, Any], forbidden: str | None = None) -> Iterat
         "/version": {"major": "1", "minor": "30", "gitVersion": "v1.30.0"},
         "/apis": {"groups": [{"name": "quorate.dev", "versions": [{"groupVersion": API, "version": "v1alpha1"}]}]},
         f"/apis/{API}": {"groupVersion": API, "resources": resources[:-1]},
-        f"/apis/{API}/namespaces/db/etcdclusters": {"apiVersion": API, "kind": "EtcdClusterList", "items": []},
         "/api/v1": {"groupVersion": "v1", "resources": resources[-1:]},
         "/api/v1/namespaces/db/persistentvolumeclaims": {"apiVersion": "v1", "kind": f"{PVC}List", "items": volumes},
     }

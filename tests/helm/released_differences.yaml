@@ -53,10 +53,9 @@
     - 'ValidatingAdmissionPolicy(Binding)?/\S+-(protection|uninstall) is new'
     - 'PodDisruptionBudget/c.deletion-protection is new'
 
-- why: Helm creates this hook only during an uninstall, which it stops if kubectl has protected the cluster.
-  releases: '0\.[345]'
-  inputs: 'upgrade:\S+'
-  changes: ['PodDisruptionBudget/\S+.deletion-protection is new']
+- why: This policy only warns.
+  releases: '0\.\d'
+  changes: ['ValidatingAdmissionPolicy(Binding)?/\S+-no-hook is new']
 
 - why: The refusal of an uninstall says where to end the protection.
   releases: '0\.[45]'

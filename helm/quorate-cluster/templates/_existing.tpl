@@ -1,32 +1,38 @@
 {{- /*
-Sets .existing in the chart's context, once, with the live EtcdCluster as .cluster. Without an API server, as under helm
-template and Argo CD, .visible is false.
+Users have Roles that allow only what chart 0.5 needed, and a refused lookup fails the command. So the templates get only
+objects that Helm gets itself, and list PVCs only for the values for which 0.5 did. tests/e2e/cases/narrow_role.sh checks it.
 */}}
+
+{{- /* Sets .existing in the chart's context, once, with the live EtcdCluster as .cluster. */}}
 {{- define "quorate-cluster.lookUpExisting" -}}
 {{- if not (hasKey . "existing") }}
   {{- $existing := dict }}
   {{- if .Capabilities.APIVersions.Has "quorate.dev/v1alpha1" }}
-    {{- $cluster := lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace (include "quorate-cluster.name" .) }}
-    {{- /* Without an API server, not even an empty list is found. */}}
-    {{- $found := or $cluster (lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace "") }}
-    {{- $existing = dict "cluster" $cluster "visible" (not (empty $found)) }}
+    {{- $_ := set $existing "cluster" (lookup "quorate.dev/v1alpha1" "EtcdCluster" .Release.Namespace (include "quorate-cluster.name" .)) }}
   {{- end }}
   {{- $_ := set . "existing" $existing }}
 {{- end }}
 {{- end }}
 
-{{- /* Also sets .existing.volumes, the PVCs that an earlier cluster has left. This needs the permission to list PVCs. */}}
+{{- /*
+Also sets .existing.volumes, the PVCs that an earlier cluster has left, and .existing.visible, which is false without an
+API server, as under helm template and Argo CD. Call it only for global values without useGlobal, and for common labels or
+annotations without inheritMetadata.
+*/}}
 {{- define "quorate-cluster.lookUpVolumes" -}}
 {{- include "quorate-cluster.lookUpExisting" . }}
-{{- if and .existing.visible (not .existing.cluster) (not (hasKey .existing "volumes")) }}
+{{- if and (hasKey .existing "cluster") (not (hasKey .existing "volumes")) }}
+  {{- /* Without an API server, not even an empty list is found. */}}
+  {{- $found := or .existing.cluster (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "") }}
   {{- $volumes := list }}
   {{- $name := include "quorate-cluster.name" . }}
-  {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+  {{- range $found.items }}
     {{- if and (eq (dig "labels" "quorate.dev/cluster" "" .metadata) $name) (not .metadata.deletionTimestamp) }}
       {{- $volumes = append $volumes . }}
     {{- end }}
   {{- end }}
   {{- $_ := set .existing "volumes" $volumes }}
+  {{- $_ = set .existing "visible" (not (empty $found)) }}
 {{- end }}
 {{- end }}
 
@@ -62,7 +68,7 @@ cluster-wide permission, so that is left out once the cluster has one of these f
 {{- define "quorate-cluster.failIfMoveIsUnknown" -}}
 {{- include "quorate-cluster.lookUpExisting" . }}
 {{- $live := default dict .existing.cluster }}
-{{- if and .existing.visible (not (or (dig "spec" "handover" "" $live) (dig "spec" "bootstrap" "handover" "" $live))) }}
+{{- if and (hasKey .existing "cluster") (not (or (dig "spec" "handover" "" $live) (dig "spec" "bootstrap" "handover" "" $live))) }}
   {{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "etcdclusters.quorate.dev" }}
   {{- range dig "spec" "versions" list $crd }}
     {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "handover" "" .) }}

@@ -36,13 +36,12 @@ is new or uses them already. Kept volumes of another class show that it did not 
 {{- if $global }}
   {{- $use := .Values.useGlobal }}
   {{- if kindIs "invalid" $use }}
-    {{- include "quorate-cluster.lookUpExisting" . }}
+    {{- include "quorate-cluster.lookUpVolumes" . }}
     {{- $use = .existing.visible }}
     {{- with .existing.cluster }}{{ $use = dig "annotations" "helm.quorate.dev/use-global" "" .metadata }}{{ end }}
     {{- $hasOwnClass := or (.Values.storage).storageClassName (kindIs "string" ((.Values.spec).storage).storageClassName) }}
-    {{- if and $global.storage (not $hasOwnClass) }}
-      {{- include "quorate-cluster.lookUpVolumes" . }}
-      {{- if .existing.volumes }}{{ $use = false }}{{ end }}
+    {{- if and .existing.volumes $global.storage (not $hasOwnClass) }}
+      {{- $use = false }}
       {{- range .existing.volumes }}
         {{- $use = or $use (eq (default "" .spec.storageClassName) $global.storage.storageClassName) }}
       {{- end }}

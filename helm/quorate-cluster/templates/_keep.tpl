@@ -7,8 +7,11 @@ an annotation for another tool does not ask for that, except for the pair that t
 {{- $helm := get $own "helm.sh/resource-policy" | trim | lower | eq "keep" }}
 {{- $flux := get $own "kustomize.toolkit.fluxcd.io/prune" | lower | eq "disabled" }}
 {{- $argo := get $own "argocd.argoproj.io/sync-options" | regexMatch "Prune=(false|confirm)" }}
-{{- include "quorate-cluster.lookUpExisting" . }}
-{{- if or $helm (and $flux $argo) (and (or $flux $argo) (not .existing.visible)) }}yes{{ end }}
+{{- if or $helm (and $flux $argo) }}yes
+{{- else if or $flux $argo }}
+  {{- include (kindIs "invalid" .Values.inheritMetadata | ternary "quorate-cluster.lookUpVolumes" "quorate-cluster.lookUpExisting") . }}
+  {{- if not (or .existing.cluster .existing.visible) }}yes{{ end }}
+{{- end }}
 {{- end }}
 
 {{- /*
@@ -55,23 +58,27 @@ protection and remove a user. If the list is named "declared", the operator only
 {{- end }}
 {{- $record := dict (include "quorate-cluster.hasOwnPrunePolicy" . | empty | ternary "objects" "declared") $objects }}
 {{- if include "quorate-cluster.withholdsMetadata" . }}{{ $_ := set $record "inheritMetadata" false }}{{ end }}
+{{- if $values.uninstallHook }}{{ $_ := set $record "uninstallHook" true }}{{ end }}
 {{- toJson $record }}
 {{- end }}
 
 {{- /*
-The names of the EtcdUsers that this upgrade removes, but that neither Helm nor the operator will delete. The operator
-deletes only those that it has annotated, which that of 0.4 never does.
+The names of the EtcdUsers that this upgrade removes, but that Helm keeps. Their annotations are those of the live cluster,
+where protection shows only in the ones for Flux and Argo CD.
 */}}
-{{- define "quorate-cluster.unrevokedUsers" -}}
+{{- define "quorate-cluster.keptUsers" -}}
 {{- include "quorate-cluster.lookUpExisting" . }}
-{{- $old := default dict .existing.cluster | dig "metadata" "annotations" "helm.quorate.dev/release" "{}" | fromJson }}
-{{- $new := include "quorate-cluster.releaseRecord" . | fromJson }}
+{{- $live := default dict .existing.cluster | dig "metadata" "annotations" dict }}
+{{- $wasProtected := and (hasKey $live "kustomize.toolkit.fluxcd.io/prune") (get $live "argocd.argoproj.io/sync-options" | contains "Delete=") }}
+{{- $policy := dig "helm.sh/resource-policy" ($wasProtected | ternary "keep" "") $live }}
 {{- $names := list }}
-{{- range or $old.objects $old.declared list }}
-  {{- if and (hasPrefix "EtcdUser/" .) (not (has . (or $new.objects $new.declared list))) }}
-    {{- $live := lookup "quorate.dev/v1alpha1" "EtcdUser" $.Release.Namespace (base .) | dig "metadata" "annotations" dict }}
-    {{- $isPruned := and (hasKey $new "objects") (hasKey $live "helm.quorate.dev/release") }}
-    {{- if and (get $live "helm.sh/resource-policy" | eq "keep") (not $isPruned) }}{{ $names = append $names (base .) }}{{ end }}
+{{- if $policy | trim | lower | eq "keep" }}
+  {{- $old := dig "helm.quorate.dev/release" "{}" $live | fromJson }}
+  {{- $new := include "quorate-cluster.releaseRecord" . | fromJson }}
+  {{- range or $old.objects $old.declared list }}
+    {{- if and (hasPrefix "EtcdUser/" .) (not (has . (or $new.objects $new.declared list))) }}
+      {{- $names = append $names (base .) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- join " " $names }}

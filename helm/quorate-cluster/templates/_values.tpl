@@ -19,16 +19,17 @@
 
 {{- /*
 Non-empty if the other defaults of backup are there, so that the user has set the missing ones to null. Chart 0.5 created
-a schedule even then, and an upgrade must not end backups. So the API server must also show that there is none.
+a schedule even then, and an upgrade must not end backups. So the API server must also show a cluster without one.
 */}}
 {{- define "quorate-cluster.hasUnsetSchedule" -}}
-{{- if pick (default dict .Values.backup) "archive" "restoreNewest" "restoreFrom" | len | eq 3 }}
+{{- $backup := default dict .Values.backup }}
+{{- if and (or $backup.store $backup.existingStore) (pick $backup "archive" "restoreNewest" "restoreFrom" | len | eq 3) }}
   {{- include "quorate-cluster.lookUpExisting" . }}
-  {{- if and .existing.visible (not (hasKey .existing "schedule")) }}
+  {{- if and .existing.cluster (not (hasKey .existing "schedule")) }}
     {{- $name := include "quorate-cluster.name" . }}
     {{- $_ := set .existing "schedule" (lookup "quorate.dev/v1alpha1" "EtcdBackupSchedule" .Release.Namespace $name) }}
   {{- end }}
-  {{- if and .existing.visible (not .existing.schedule) }}yes{{ end }}
+  {{- if and .existing.cluster (not .existing.schedule) }}yes{{ end }}
 {{- end }}
 {{- end }}
 

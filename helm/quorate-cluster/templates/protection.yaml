@@ -1,6 +1,5 @@
-{{- /* Every release that Helm applies has the hook, because kubectl can protect its cluster later. */}}
-{{- include "quorate-cluster.lookUpExisting" . }}
-{{- if or .existing.visible (include "quorate-cluster.spec" . | fromYaml).deletionProtection }}
+{{- /* Any hook needs permissions that the release's other objects do not, so an unprotected release must ask for it. */}}
+{{- if or .Values.uninstallHook (include "quorate-cluster.spec" . | fromYaml).deletionProtection }}
 # The operator keeps an object of this name, which Helm may not delete while the cluster is protected. Replacing it is
 # the first step of helm uninstall, so a refused uninstall changes nothing.
 apiVersion: policy/v1

@@ -42,7 +42,35 @@ spec:
       ' is protected, so nothing was deleted; set spec.deletionProtection to false first: ' +
       'with helm upgrade if it is in the values of the release, or else with kubectl'
     reason: Forbidden
-{{- range list "protection" "uninstall" }}
+---
+# Warns whoever protects the cluster of a Helm release that lacks the hook. Protection in the values adds the prune annotation.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ include "quorate.fullname" . }}-no-hook
+  {{- include "quorate.metadata" (dict "chart" .) | nindent 2 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - apiGroups: [quorate.dev]
+      apiVersions: ["*"]
+      operations: [UPDATE]
+      resources: [etcdclusters]
+  matchConditions:
+  - name: becomes-protected
+    expression: object.spec.?deletionProtection.orValue(false) && !oldObject.spec.?deletionProtection.orValue(false)
+  - name: installed-by-helm
+    expression: >-
+      ['meta.helm.sh/release-name', 'helm.quorate.dev/release'].all(key, key in object.metadata.?annotations.orValue({}))
+  validations:
+  - expression: >-
+      'kustomize.toolkit.fluxcd.io/prune' in object.metadata.annotations ||
+      object.metadata.annotations['helm.quorate.dev/release'].contains('uninstallHook')
+    message: >-
+      this protects only the EtcdCluster, and helm uninstall would still delete its users;
+      set spec.deletionProtection or uninstallHook in the values of the release
+{{- range list "protection" "uninstall" "no-hook" }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -51,6 +79,6 @@ metadata:
   {{- include "quorate.metadata" (dict "chart" $) | nindent 2 }}
 spec:
   policyName: {{ include "quorate.fullname" $ }}-{{ . }}
-  validationActions: [Deny]
+  validationActions: [{{ eq . "no-hook" | ternary "Warn" "Deny" }}]
 {{- end }}
 {{- end }}

@@ -36,13 +36,22 @@ app_reads() { [ "$(as "app:$PASSWORD" get /app/key --print-value-only)" = value 
 guest_is_revoked() { not_found object etcdusers/c-guest && [[ $(as "guest:$GUEST" get /app/key 2>&1) == *"authentication failed"* ]]; }
 has_event() { [[ $(kn get events --field-selector "reason=$1") == *"$2"* ]]; }
 is_gone() { local left; left=$(identities) && [ -z "$left" ]; }
+has_only_the_cluster() { [ "$(live | jq -r .kind)" = EtcdCluster ]; }
 wait_for_users() { wait_ready c 1; kn wait --for=condition=Ready etcdusers --all --timeout=5m >/dev/null; }
 protect() { kn patch etcdcluster c --type=merge -p "{\"spec\": {\"deletionProtection\": $1}}" >/dev/null; }
 tidy_up() { protect false 2>/dev/null || true; }
 unprotect() { protect false; wait_for "the guard is gone" 30 not_found ask "$GUARD"; }
 check_protection_by_kubectl() {
   local before
-  protect true
+  must deploy etcd.spec.deletionProtection=null
+  expect_match "the warning of kubectl" 'helm uninstall would still delete its users' "$(protect true 2>&1)"
+  refuses "the uninstall without the hook" 'failed to delete release' delete_release
+  wait_for "all but the cluster is gone" 60 has_only_the_cluster
+  must helm rollback shop "$(helm history shop -o json | jq '.[-1].revision')"
+  wait_for "the application reads again with its first password" 60 app_reads
+  unprotect
+  must deploy etcd.spec.deletionProtection=false,etcd.uninstallHook=true
+  expect_equal "the warnings with the hook" "" "$(protect true 2>&1)"
   wait_for "kubectl has protected the release" 30 ask "$GUARD"
   before=$(identities)
   refuses "the uninstall" 'nothing was deleted' delete_release
