@@ -165,6 +165,10 @@ inline constexpr const char* kTargetClusterVariable = "QUORATE_TARGET_CLUSTER";
 inline constexpr const char* kRestoreReceiptVariable = "QUORATE_RESTORE_RECEIPT";
 inline constexpr const char* kRestoreUidVariable = "QUORATE_RESTORE_UID";
 inline constexpr const char* kRestoreApprovedVariable = "QUORATE_RESTORE_APPROVED";
+// For `backup verify`: "true" if the operator will have no certificate for the restored members. If
+// the backup has authentication enabled, the second variable must then be root's password in it.
+inline constexpr const char* kCheckRootPasswordVariable = "QUORATE_CHECK_ROOT_PASSWORD";
+inline constexpr const char* kRootPasswordVariable = "QUORATE_ROOT_PASSWORD";
 
 // Reasons in a failure report.
 inline constexpr const char* kReasonInvalidArguments = "InvalidArguments";
@@ -191,6 +195,8 @@ inline constexpr const char* kReasonDiskFailed = "DiskFailed";
 inline constexpr const char* kReasonAmbiguousSource = "AmbiguousSource";
 // The backup is intact, but not on the timeline of the restore point or of the archive.
 inline constexpr const char* kReasonTimelineMismatch = "TimelineMismatch";
+// The backup is intact, but the operator could not log in to a cluster that is restored from it.
+inline constexpr const char* kReasonRootPasswordMismatch = "RootPasswordMismatch";
 
 // Fields of the report that a command writes to --termination-log. A failure has only these.
 inline constexpr const char* kOkField = "ok";

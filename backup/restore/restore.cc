@@ -128,8 +128,9 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
   result.restored = true;
   result.revision = restored.revision;
   if (restored.completeness.key_count_compared) result.key_count = entry.manifest.key_count;
-  result.content_hash =
-      TRY(offline::ContentHashOfFile(disk, options.data_directory + "/member/snap/db"));
+  const std::string restored_file = options.data_directory + "/member/snap/db";
+  result.content_hash = TRY(offline::ContentHashOfFile(disk, restored_file));
+  result.root_login = TRY(offline::ReadRootLogin(disk, restored_file));
   if (history.later != nullptr && history.with_hash) {
     result.later_hash = TRY(offline::HashKvWithHistory(
         disk, io::JoinPath(folder, offline::kFetchedSnapshotName), *history.later));

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "backup/offline/restore.h"
+#include "backup/offline/root_login.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/fetch.h"
 #include "foundation/base/result.h"
@@ -44,6 +45,7 @@ struct VerifyResult {
   std::optional<std::uint32_t> later_hash;
   // Of the keys that were restored (offline/hash_kv.h); absent if nothing was.
   std::optional<std::uint32_t> content_hash;
+  offline::RootLogin root_login;  // accepts every password if nothing was restored
 };
 
 struct VerifiedHistory {

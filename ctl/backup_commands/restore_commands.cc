@@ -43,6 +43,20 @@ std::string HowVerified(const Source& source, const backup::restore::VerifyResul
   return how;
 }
 
+Status CheckRootPassword(const BackupRun& run, const backup::offline::RootLogin& login) {
+  if (run.Variable(backup_contract::kCheckRootPasswordVariable) != "true") return {};
+  const std::string password = run.Variable(backup_contract::kRootPasswordVariable);
+  if (login.Accepts(password)) return {};
+  const char* problem =
+      login.hash.empty() ? "root has no password in the backup; enable TLS before you restore it"
+      : password.empty()
+          ? "the backup has authentication enabled; put root's password into the cluster's root "
+            "Secret, and set spec.auth.enabled and spec.auth.useRootPassword"
+          : "root has another password in the backup than in the cluster's root Secret; change it "
+            "back, with etcdctl user passwd root if the cluster runs, and then in the Secret";
+  return Error{Code::kFailedPrecondition, problem, backup_contract::kReasonRootPasswordMismatch};
+}
+
 cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
                        const RestoreTargetFlags& target) {
   BackupRun run(session, flags);
@@ -66,6 +80,8 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
         flags.checksum_only, Show(progress), {source->later.get(), with_hash});
   }();
   if (!verified.ok()) return run.Failed(verified.error());
+  const Status login = CheckRootPassword(run, verified->root_login);
+  if (!login.ok()) return run.Failed(login.error());
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(session.clock().Now() - begin);
   backup::snapshot::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = verified->revision;

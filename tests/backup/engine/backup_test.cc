@@ -50,7 +50,9 @@ class BackupTest : public testing::Test {
          {"QUORATE_TIMELINES", timelines_},
          {"QUORATE_MANIFESTS", manifests_},
          {"QUORATE_DELETED_ACCOUNTS", deleted_accounts_},
-         {"QUORATE_TARGET_CLUSTER", target_cluster_}});
+         {"QUORATE_TARGET_CLUSTER", target_cluster_},
+         {"QUORATE_CHECK_ROOT_PASSWORD", root_password_ ? "true" : ""},
+         {"QUORATE_ROOT_PASSWORD", root_password_.value_or("")}});
   }
   void Upload(const std::string& file, const std::string& key) {
     EXPECT_EQ(
@@ -69,6 +71,7 @@ class BackupTest : public testing::Test {
   std::string manifests_ = R"({"kind":"List"})";
   std::string deleted_accounts_;
   std::string target_cluster_;
+  std::optional<std::string> root_password_;  // for a test restore to check
   std::unique_ptr<MinioServer> minio_;
   std::unique_ptr<EtcdServer> etcd_;
 };
@@ -137,6 +140,32 @@ TEST_F(BackupTest, ASavedBackupIsListedVerifiedAndRestoredIntoAnEtcdWithTheSameH
   EtcdServer reborn(Part("etcd"), {"--data-dir=" + data}, ports);
   ASSERT_TRUE(reborn.AwaitHealthy()) << reborn.Log();
   EXPECT_EQ(HashOf(reborn.endpoint(), "22"), expected);
+}
+
+TEST_F(BackupTest, ATestRestoreFailsIfRootCouldNotLogInToTheRestoredData) {
+  const auto save = [&](const std::string& name) {
+    return Backup({"save", "--cluster-namespace=ns", "--cluster-name=" + name, "--cluster-uid=u",
+                   "--user=root:old"});
+  };
+  const auto verify = [&](const std::string& name, std::optional<std::string> password) {
+    root_password_ = std::move(password);
+    const int exit = Backup({"verify", "ns/" + name + "/latest"}).exit;
+    return exit == 0 ? "passed" : Report();
+  };
+  Etcdctl({"user", "add", "root:old"});
+  Etcdctl({"user", "grant-role", "root", "root"});
+  ASSERT_EQ(save("open").exit, 0) << Report();
+  Etcdctl({"auth", "enable"});
+  ASSERT_EQ(save("locked").exit, 0) << Report();
+
+  EXPECT_THAT(verify("locked", "new"),
+              testing::AllOf(testing::HasSubstr(R"("reason":"RootPasswordMismatch")"),
+                             testing::HasSubstr("another password")));
+  EXPECT_THAT(verify("locked", ""), testing::HasSubstr("spec.auth.useRootPassword"));
+  EXPECT_EQ(verify("locked", "old"), "passed");
+  EXPECT_EQ(verify("locked", std::nullopt), "passed") << "as for a cluster with TLS";
+  EXPECT_EQ(verify("open", "new"), "passed");
+  EXPECT_EQ(verify("open", ""), "passed");
 }
 
 TEST_F(BackupTest, ReportsTellTheOperatorTheTimelineAndWhetherThereIsNewerData) {
