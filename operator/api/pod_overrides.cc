@@ -204,6 +204,11 @@ PodOverrides MemberPodOverrides(const RawObject& spec) {
   return filter.Take();
 }
 
+Json UsableMemberPodSpec(const RawObject& spec) {
+  const RawObject usable = MemberPodOverrides(spec).usable;
+  return usable.json.empty() ? Json::object() : ParseJson(usable.json);
+}
+
 PodOverrides StorePodOverrides(const RawObject& spec) {
   if (spec.json.empty()) return {};
   OverrideFilter filter(spec, "spec.pod.spec");

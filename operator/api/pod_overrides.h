@@ -24,6 +24,8 @@ struct PodOverrides {
 
 // Filters spec.pod.spec of an EtcdCluster. The member's own container is `server`.
 PodOverrides MemberPodOverrides(const RawObject& spec);
+// The usable part of it as an object, which is empty if there is nothing to merge.
+nlohmann::json UsableMemberPodSpec(const RawObject& spec);
 
 // Filters spec.pod.spec of an EtcdBackupStore. The pod's own container is `quoratectl`.
 PodOverrides StorePodOverrides(const RawObject& spec);

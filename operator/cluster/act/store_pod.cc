@@ -2,7 +2,6 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
-#include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/pod_overrides.h"
@@ -11,6 +10,9 @@
 #include "operator/cluster/act/restricted.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/cluster/act/store_access.h"
+#include "operator/model/encryption.h"
+#include "operator/model/trust.h"
+#include "operator/pki/root_secret.h"
 
 namespace quorate::op::act {
 namespace contract = backup_contract;
@@ -47,9 +49,7 @@ void LimitScratch(std::int64_t bytes, Json& pod_spec, Json& container) {
 
 // What spec.pod.spec says about the nodes of members and about the network there.
 void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
-  const api::RawObject usable = api::MemberPodOverrides(spec).usable;
-  if (usable.json.empty()) return;
-  const Json members = ParseJson(usable.json);
+  const Json members = api::UsableMemberPodSpec(spec);
   Json piece = Json::object();
   for (const char* field :
        {"nodeSelector", "tolerations", "priorityClassName", "imagePullSecrets", "schedulerName",
@@ -103,6 +103,12 @@ void AddSecondStore(const JobSpec& job, const std::string& verb, Json& pod_spec,
   } else if (const auto words = AddSecondAccess(*job.second_store, pod_spec, container)) {
     for (const std::string& word : *words) container["command"].push_back(word);
   }
+}
+
+// The Secret is optional, because a backup without authentication needs none.
+Json RootPasswordVariable(const std::string& secret) {
+  const Json key = {{"name", secret}, {"key", "password"}, {"optional", true}};
+  return {{"name", contract::kRootPasswordVariable}, {"valueFrom", {{"secretKeyRef", key}}}};
 }
 
 void KeepPlacement(const Json& placement, Json& pod_spec) {
@@ -170,6 +176,7 @@ Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store) {
   for (const auto& [name, value] : job.environment) {
     container["env"].push_back({{"name", name}, {"value", Unexpanded(value)}});
   }
+  if (job.root_secret) container["env"].push_back(RootPasswordVariable(*job.root_secret));
   if (job.connects_to) AddRootAccess(*job.connects_to, pod["spec"], container);
   pod["spec"]["containers"] = Json::array({std::move(container)});
   AddPodTemplate(store.spec, pod);
@@ -181,9 +188,15 @@ Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store) {
 void RunAsMember(const api::ClusterSpec& spec, JobSpec& job) {
   job.runs_as_member = true;
   job.placement["securityContext"]["fsGroupChangePolicy"] = "OnRootMismatch";
-  const Json own = ParseJson(api::MemberPodOverrides(spec.pod.spec).usable.json);
+  const Json own = api::UsableMemberPodSpec(spec.pod.spec);
   if (const Json* user = kube::Find(own, "/securityContext"))
     api::MergePodSpec(job.placement, Json{{"securityContext", *user}});
+}
+
+void RequireRootLogin(const api::EtcdCluster& cluster, JobSpec& job) {
+  if (model::UsesTls(cluster)) return;
+  job.environment[contract::kCheckRootPasswordVariable] = "true";
+  if (model::LogsInAsRoot(cluster)) job.root_secret = pki::RootSecretName(cluster.meta.name);
 }
 
 }  // namespace quorate::op::act

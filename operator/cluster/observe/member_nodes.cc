@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "foundation/base/json_text.h"
 #include "operator/api/pod_overrides.h"
 #include "operator/cluster/observe/facts.h"
 #include "operator/cluster/observe/volume_node.h"
@@ -96,7 +95,7 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
     crowded |= !slot.pod->zone.empty() && 2 * ++zones[slot.pod->zone] >= desired.spec().replicas;
   }
   if (!crowded && (used.empty() || desired.spec().replicas > kFewMembers)) return {};
-  const Json pod = ParseJson(api::MemberPodOverrides(desired.spec().pod.spec).usable.json);
+  const Json pod = api::UsableMemberPodSpec(desired.spec().pod.spec);
   const api::SchedulingSpec& scheduling = desired.spec().scheduling;
   for (const kube::ObjectPtr& node : TRY(reader.List(kube::resources::kNodes, "", ""))) {
     const std::string zone = kube::Label(*node, plan::kLabelZone);

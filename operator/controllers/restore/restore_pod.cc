@@ -69,7 +69,10 @@ void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
   } else {
     job.command = {backup_contract::kVerifyCommand, SourcePathOf(input)};
     job.scratch_bytes = size > 0 ? backup_plan::DiskBytesToRestore(size) : 0;
-    if (restore.spec.mode == api::RestoreMode::kInPlace) act::RunAsMember(input.cluster->spec, job);
+    if (restore.spec.mode == api::RestoreMode::kInPlace) {
+      act::RunAsMember(input.cluster->spec, job);
+      act::RequireRootLogin(*input.cluster, job);
+    }
   }
   for (const std::string& word : model::RestoreTargetArguments(PinnedSourceOf(input)))
     job.command.push_back(word);

@@ -10,6 +10,8 @@
 // A test restore that has failed blocks the restore until one passes. If none can run, for lack of
 // resources or permissions, the plan says so, and only its ID approves it (restore_approval.h).
 //
+// Without TLS, it also fails if the operator could not log in to the restored data.
+//
 // The test restore also reports the hash of the restored keys. The first restored member is
 // compared with it before clients reach that member (act/cluster_id.cc).
 //

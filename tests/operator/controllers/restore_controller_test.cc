@@ -144,6 +144,43 @@ TEST_F(RestoreObjectsTest, ARestoreThatNobodyApprovesEndsAndFreesItsBackup) {
   EXPECT_THAT(Status("message"), HasSubstr("approved, or could not start, within 1h"));
 }
 
+TEST_F(RestoreObjectsTest, WithoutTlsAnotherRootPasswordBlocksTheRestoreUntilItIsCorrected) {
+  PutBackup("monday");
+  Complete("monday");
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
+    cluster["spec"]["auth"] = {{"enabled", true}, {"useRootPassword", true}};
+  });
+  PutRestore(Json::object());
+  Approve();
+  Run(restores_, "back");
+  EXPECT_THAT(Variables("back-trial"), HasSubstr("QUORATE_CHECK_ROOT_PASSWORD"));
+  EXPECT_THAT(Variables("back-trial"),
+              HasSubstr(R"({"key":"password","name":"a-root","optional":true})"));
+  EndPod("back-trial", false, R"({"ok":false,"reason":"RootPasswordMismatch","message":"no"})");
+  Run(restores_, "back");
+  EXPECT_EQ(Status("phase"), "Pending");
+  EXPECT_THAT(Status("message"), HasSubstr("RootPasswordMismatch"));
+  EXPECT_FALSE(Order());
+  clock_.Advance(std::chrono::minutes(2));
+  Run(restores_, "back");
+  EndPod("back-trial", true, kDone);
+  Run(restores_, "back");
+  EXPECT_EQ(Status("phase"), "SafetyBackup");
+}
+
+TEST_F(RestoreObjectsTest, WithTlsTheTestRestoreNeedsNoPassword) {
+  PutBackup("monday");
+  Complete("monday");
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
+    cluster["spec"]["tls"]["mode"] = "SelfSigned";
+    cluster["spec"]["auth"] = {{"enabled", true}, {"useRootPassword", true}};
+  });
+  PutRestore(Json::object());
+  Run(restores_, "back");
+  ASSERT_TRUE(HasPod("back-trial"));
+  EXPECT_THAT(Variables("back-trial"), Not(HasSubstr("ROOT_PASSWORD")));
+}
+
 TEST_F(RestoreObjectsTest, TheClusterIsRestoredFromExactlyWhatWasTested) {
   PutRestore({{"source",
                {{"backupRef", nullptr},
