@@ -173,14 +173,14 @@ bool LacksSpace(const plan::ServerFacts& server) {
 }  // namespace
 
 // Handles members of a bootstrapped cluster without quorum whose client port is closed, and
-// learners that the operator cannot log in to.
+// members that the operator cannot log in to, such as learners.
 void MemberStatusCache::FillSilent(plan::Observed& observed) const {
   if (!ask_ || observed.annotated_cluster_id.empty()) return;
   std::vector<plan::Slot*> silent;
   std::vector<std::string> urls;
   for (plan::Slot& slot : observed.slots) {
     if (slot.server || !slot.pod || slot.pod->endpoint.empty()) continue;
-    if (observed.members && !slot.refuses_login) continue;
+    if (observed.members && !slot.login_refusal) continue;
     silent.push_back(&slot);
     urls.push_back(slot.pod->endpoint);
   }

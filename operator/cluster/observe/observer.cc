@@ -4,7 +4,6 @@
 #include <set>
 #include <utility>
 
-#include "foundation/base/etcd_errors.h"
 #include "foundation/etcdclient/handshake.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
@@ -15,6 +14,7 @@
 #include "operator/cluster/observe/former_clients.h"
 #include "operator/cluster/observe/handshakes.h"
 #include "operator/cluster/observe/identity.h"
+#include "operator/cluster/observe/login_refusal.h"
 #include "operator/cluster/observe/member_nodes.h"
 #include "operator/cluster/observe/overlapping_budgets.h"
 #include "operator/cluster/observe/planned_backup.h"
@@ -30,9 +30,7 @@
 #include "operator/kube/resource.h"
 #include "operator/model/encryption.h"
 #include "operator/model/tools_release.h"
-#include "operator/model/trust.h"
 #include "operator/model/urls.h"
-#include "operator/pki/root_secret.h"
 
 namespace quorate::op::observe {
 namespace {
@@ -245,29 +243,20 @@ bool ServesForItsLastBackup(const plan::Observed& observed) {
   return !backup.name.empty() && backup.phase != api::BackupPhase::kCompleted;
 }
 
-// A restore or its undo brings back root's password of that time. The restore then counts as
-// failing, so that it can be undone.
-void NoteRefusedPassword(const plan::Desired& desired, const Error& error, plan::Slot& slot) {
-  const bool is_restored = slot.volume && slot.volume->restored;
-  const auto& operation = desired.cluster.status.operation;
-  if (!is_restored && !(operation && operation->type == api::OperationType::kRestore)) return;
-  if (!error.message.ends_with(errors::AuthFailed().message) &&
-      !error.message.ends_with(errors::kUserNameEmpty))
-    return;
-  if (is_restored) slot.pod->restore.failure_reason = "PasswordRefused";
-  slot.pod->problem = "its data needs root's password of that time in Secret " +
-                      pki::RootSecretName(desired.name()) + ", under the key password";
-  if (!model::LogsInAsRoot(desired.cluster))
-    slot.pod->problem += "; also set spec.auth.enabled and spec.auth.useRootPassword";
-}
-
 void NoteFailedStatus(const plan::Desired& desired, const Error& error, plan::Slot& slot) {
   if (model::UsesTls(desired.cluster) && etcdclient::IsHandshakeFailure(error)) {
     slot.tls_error = error.message;
   }
   slot.connection_failed = !slot.unfit && IsConnectionFailure(error);
-  NoteRefusedPassword(desired, error, slot);
-  slot.refuses_login = error.message.ends_with(errors::kNotSupportedForLearner);
+  slot.login_refusal = LoginRefusalOf(desired.cluster, error);
+}
+
+// Without a usable root Secret, no member can be asked.
+void NoteMissingCredentials(const plan::Desired& desired, plan::Observed& observed) {
+  for (plan::Slot& slot : observed.slots) {
+    if (slot.pod && !slot.pod->endpoint.empty())
+      slot.login_refusal = RefusedCredentials(desired.cluster);
+  }
 }
 
 std::vector<pki::RunningMember> RunningMembers(const plan::Observed& observed) {
@@ -372,6 +361,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   const auto access = cert_store_.MemberOptions(desired.cluster, endpoints);
   if (!access.ok()) {
     observed.members_error = access.error().message;
+    if (access.error().code == Code::kFailedPrecondition) NoteMissingCredentials(desired, observed);
     return;
   }
   const auto client = ClientFor(desired.cluster, *access);

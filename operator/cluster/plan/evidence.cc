@@ -228,9 +228,22 @@ std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   return due;
 }
 
+bool RefusesCredentials(const Slot& slot) {
+  return slot.login_refusal && slot.login_refusal->cause == LoginRefusal::Cause::kCredentials;
+}
+
+const LoginRefusal* FindRefusedCredentials(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (IsOnlyUnreachable(member) && RefusesCredentials(*member.slot))
+      return &*member.slot->login_refusal;
+  }
+  return nullptr;
+}
+
 bool IsOnlyUnreachable(const MemberView& member) {
   const PodFacts* pod = member.pod();
-  return pod != nullptr && pod->ready && !pod->terminating && member.slot->connection_failed &&
+  return pod != nullptr && pod->ready && !pod->terminating &&
+         (member.slot->connection_failed || RefusesCredentials(*member.slot)) &&
          (member.server() == nullptr || member.server()->leader.value != 0);
 }
 
@@ -272,7 +285,7 @@ std::string Symptom(const MemberView& member) {
   if (!member.slot->tls_error.empty()) {
     return "the operator's TLS handshake with it fails: " + member.slot->tls_error;
   }
-  if (IsOnlyUnreachable(member))
+  if (IsOnlyUnreachable(member) && member.slot->connection_failed)
     return "its pod is ready, but the operator cannot connect to its port " +
            std::to_string(api::kClientPort);
   if (member.slot->unfit) return "it is unfit: " + UnfitExplanation(*member.slot->unfit);
@@ -280,6 +293,8 @@ std::string Symptom(const MemberView& member) {
     return ExitText(*pod->last_exit);
   }
   if (!pod->problem.empty()) return pod->problem;
+  if (RefusesCredentials(*member.slot) && (!member.server() || member.server()->leader.value != 0))
+    return "the operator cannot log in, and needs " + member.slot->login_refusal->remedy;
   if (member.server() == nullptr) {
     if (member.starting) return "it is starting";
     if (pod->phase != PodPhase::kPending) return "its server is not responding";

@@ -67,7 +67,12 @@ std::string PendingDataLoss(const MemberView& member);
 // for such a member is extended by this time.
 std::chrono::minutes SnapshotTime(const View& view);
 
-// Whether the operator cannot connect to a member that passes its readiness probe.
+// Whether the member refuses the operator because its credentials are wrong or missing.
+bool RefusesCredentials(const Slot& slot);
+// The refusal of a member that is unreachable for that reason alone; nullptr if there is none.
+const LoginRefusal* FindRefusedCredentials(const View& view);
+
+// Whether the operator cannot connect or log in to a member that passes its readiness probe.
 bool IsOnlyUnreachable(const MemberView& member);
 
 // Whether such members hide a quorum that may well be serving.

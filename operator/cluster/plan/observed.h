@@ -24,6 +24,7 @@
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/cluster/plan/image_facts.h"
+#include "operator/cluster/plan/login_facts.h"
 #include "operator/cluster/plan/restore_facts.h"
 #include "operator/cluster/plan/space_facts.h"
 #include "operator/cluster/plan/volume_facts.h"
@@ -122,8 +123,8 @@ struct Slot {
   std::optional<PodFacts> pod;
   std::optional<VolumeFacts> volume;
   std::optional<ServerFacts> server;
-  std::string tls_error{};     // why the operator's TLS handshake with it failed; "": it did not
-  bool refuses_login = false;  // as a learner does, when the operator needs a password
+  std::string tls_error{};  // why the operator's TLS handshake with it failed; "": it did not
+  std::optional<LoginRefusal> login_refusal{};
   std::optional<UnfitReason> unfit{};  // by its own verdict, which may come without other facts
   bool connection_failed = false;      // the operator's, to its client port
 

@@ -42,7 +42,16 @@ using plan::View;
 namespace {
 
 const char* WhyUnreachable(const View& view) {
-  return view.observed().tls_problem.empty() ? "ConnectionFailed" : "TLSHandshakeFailed";
+  if (!view.observed().tls_problem.empty()) return "TLSHandshakeFailed";
+  return plan::FindRefusedCredentials(view) != nullptr ? "LoginRefused" : "ConnectionFailed";
+}
+
+const char* WhyUnavailable(const View& view) {
+  if (view.formed()) return "fewer than a quorum of members are responding";
+  const model::LastRestore& restore = view.desired().history.last_restore;
+  if (restore.restore.empty()) return "the cluster has not been bootstrapped yet";
+  return restore.failure.empty() ? "no member serves while the cluster is being restored"
+                                 : "no member serves, because the restore has failed";
 }
 
 api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
@@ -238,7 +247,7 @@ struct Findings {
   bool planned = false;  // the operation runs, and what the planner does is a part of it
   bool available = false;
   bool quorum_lost = false;
-  bool unreachable = false;  // failed connections or TLS handshakes hide whether there is a quorum
+  bool unreachable = false;  // failed connections, handshakes or logins may hide a quorum
   bool progressing = false;
   bool hibernating = false;
   bool ready = false;
@@ -380,9 +389,7 @@ void SetServing(const View& view, const plan::Plan& plan, const Findings& found,
     return;
   }
   out.Set("Available", found.available, found.available ? "QuorumAnswers" : "NoQuorum",
-          found.available ? "a quorum of members is responding"
-          : view.formed() ? "fewer than a quorum of members are responding"
-                          : "the cluster has not been bootstrapped yet");
+          found.available ? "a quorum of members is responding" : WhyUnavailable(view));
   if (found.quorum_lost) {
     out.Set("QuorumLost", true, "TooFewMembersAnswer",
             plan.operation == Operation::kBlocked

@@ -72,11 +72,16 @@ std::string HowToSpread(const View& view, plan::FailureDomain kind) {
   return "set spec.scheduling.rebalance to Auto to let the operator move a member";
 }
 
-// The warning does not change while members are joining, leaving or not responding.
+// The warning does not change while members are joining, leaving or not responding. It ends when
+// all are stopped, as for a restore or a hibernation.
 void WarnOfCrowdedDomain(const View& view, plan::FailureDomain kind, Conditions& out) {
   const bool is_node = kind == plan::FailureDomain::kNode;
   const char* type = is_node ? kQuorumOnOneNode : kQuorumInOneZone;
   if (view.spec().scheduling.anti_affinity == api::AntiAffinity::kNone) return out.Remove(type);
+  const auto runs = [](const MemberView& member) {
+    return member.pod() != nullptr && !member.pod()->terminating;
+  };
+  if (!view.formed() || std::ranges::none_of(view.members(), runs)) return out.Remove(type);
   if (!view.AllQuiet() || view.Doomed() || view.voters() != view.spec().replicas) return;
   // The node of a member that has left counts as free only when its pod is gone.
   const bool vacates = std::ranges::any_of(view.members(), [](const MemberView& member) {

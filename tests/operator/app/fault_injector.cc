@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "foundation/base/etcd_errors.h"
 #include "foundation/base/json_text.h"
 #include "operator/access/connection.h"
 
@@ -61,6 +62,41 @@ class BrokenStream final : public kube::HttpStream {
  private:
   const Failure& failure_;
   bool told_ = false;
+};
+
+// Fails every call while the member refuses the password, as foundation/etcdclient/grpc_client.cc
+// does. A changed password invalidates the tokens, so logging in for each call is equivalent.
+class PasswordClient final : public etcdclient::Client {
+ public:
+  PasswordClient(sim::EtcdServers& etcd, const etcdclient::Options& options)
+      : real_(etcd.Connect(options.endpoints, options.user)) {
+    login_.set_name(options.user);
+    login_.set_password(options.password);
+  }
+
+  Status Unary(const etcdclient::Method& method, const MessageLite& request, MessageLite& response,
+               const etcdclient::CallOptions& options) override {
+    TRY(CheckPassword(options));
+    return real_->Unary(method, request, response, options);
+  }
+  Result<std::unique_ptr<etcdclient::Stream>> Open(
+      const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
+    TRY(CheckPassword(options));
+    return real_->Open(method, options);
+  }
+  std::vector<std::string> endpoints() const override { return real_->endpoints(); }
+  void SetEndpoints(std::vector<std::string> all) override { real_->SetEndpoints(std::move(all)); }
+
+ private:
+  Status CheckPassword(const etcdclient::CallOptions& options) {
+    etcdserverpb::AuthenticateResponse response;
+    Status done = real_->Unary(etcdclient::kAuthenticate, login_, response, options);
+    if (!done.ok() && done.error().message == errors::kAuthNotEnabled) return {};
+    return done;
+  }
+
+  const std::unique_ptr<etcdclient::Client> real_;
+  etcdserverpb::AuthenticateRequest login_;
 };
 
 }  // namespace
@@ -129,6 +165,8 @@ std::unique_ptr<kube::HttpStream> FaultInjector::Open(const kube::HttpRequest& r
 }
 
 std::unique_ptr<etcdclient::Client> FaultInjector::Connect(etcdclient::Options options) {
+  if (!options.user.empty())
+    return std::make_unique<Members>(*this, std::make_unique<PasswordClient>(etcd_, options));
   const std::string certificate = options.tls ? options.tls->certificate : "";
   return std::make_unique<Members>(
       *this, etcd_.Connect(std::move(options.endpoints), access::CommonNameOf(certificate)));

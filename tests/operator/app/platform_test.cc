@@ -114,6 +114,29 @@ TEST_F(PlatformTest, ABlockedClientPortIsNoLostQuorum) {
   EXPECT_EQ(Status("phase"), "QuorumLost");
 }
 
+TEST_F(PlatformTest, ARestoreReportsNeitherABootstrapNorTheZoneOfStoppedMembers) {
+  Scale(3);
+  scene_.ChangeSpec([](Json& spec) { spec["scheduling"]["rebalance"] = "Off"; });
+  SetZones("aaa", "b");
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Condition("QuorumInOneZone") == "True"; }));
+  const Json cluster = {{"name", "a"}};
+  scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
+  scene_.Put(resources::kEtcdBackups, "b",
+             {{"clusterRef", cluster}, {"storeRef", {{"name", "s"}}}});
+  scene_.Put(resources::kEtcdRestores, "back",
+             {{"clusterRef", cluster}, {"source", {{"backupRef", {{"name", "b"}}}}}});
+  scene_.api.Mutate(resources::kEtcdRestores, {"default", "back"}, [](Json& restore) {
+    restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+  });
+  const auto conditions = [&] { return scene_.Cluster()["status"]["conditions"].dump(); };
+  ASSERT_TRUE(scene_.Until([&] {
+    EXPECT_THAT(conditions(), testing::Not(HasSubstr("bootstrapped yet")));
+    return conditions().find("no member serves while the cluster is being restored") !=
+           std::string::npos;
+  })) << scene_.Diagnostics();
+  EXPECT_EQ(scene_.Condition("QuorumInOneZone"), "");
+}
+
 TEST_F(PlatformTest, TheArchivePodHasANetworkPolicyWhileItExists) {
   Scale(1);
   scene_.ChangeSpec([](Json& spec) {

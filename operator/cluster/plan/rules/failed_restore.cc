@@ -76,7 +76,7 @@ bool IsRestoreFailing(const View& view) {
   if (!history.last_restore.source || !history.last_restore.failure.empty()) return false;
   return std::ranges::any_of(view.observed().slots, [](const Slot& slot) {
     return slot.pod && !slot.server &&
-           (slot.pod->restore.failure_reason ||
+           (slot.pod->restore.failure_reason || RefusesCredentials(slot) ||
             slot.pod->restore.restarts + slot.pod->restarts > 0);
   });
 }

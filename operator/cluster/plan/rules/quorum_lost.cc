@@ -90,19 +90,25 @@ void ReportRejectedPods(const View& view, Plan& wait) {
   }
 }
 
+Plan WaitForAccess(const View& view) {
+  if (const LoginRefusal* refusal = FindRefusedCredentials(view)) {
+    return kQuorumLost.Wait<WaitingForUser>(
+        "", "the members' pods are ready, but the operator cannot log in", refusal->remedy);
+  }
+  return kQuorumLost.Wait(
+      "",
+      "the members' pods are ready, but the operator cannot connect to their port " +
+          std::to_string(api::kClientPort),
+      "a connection; check NetworkPolicies, the service mesh and the members' nodes");
+}
+
 }  // namespace
 
 Verdict QuorumLost(const View& view) {
   if (!view.formed() || view.HasQuorum() || view.voters() == 0) return std::nullopt;
   if (Sealing(view)) return std::nullopt;  // Bootstrap stopped the pod and starts it again
   if (IsRecoveringFromSurvivor(view)) return std::nullopt;  // Recover tells what it does
-  if (IsQuorumUnreachable(view)) {
-    return kQuorumLost.Wait(
-        "",
-        "the members' pods are ready, but the operator cannot connect to their port " +
-            std::to_string(api::kClientPort),
-        "a connection; check NetworkPolicies, the service mesh and the members' nodes");
-  }
+  if (IsQuorumUnreachable(view)) return WaitForAccess(view);
   if (IsElectingLeader(view))
     return PlannedDowntime(view).Mark(
         kQuorumLost.WaitBriefly(view, "", "enough voters are running", "a leader"));

@@ -315,6 +315,9 @@ class Scene {
     } else if (word == "restore-fails") {
       slot_.object.spec.join_mode = api::JoinMode::kRestore;
       slot_.pod->restore.failure_reason = value;
+    } else if (word == "refuses-login") {
+      slot_.server.reset();
+      slot_.login_refusal = LoginRefusal{.remedy = "root's password"};
     } else if (word == "store-digest") {
       slot_.pod->store_digest = value;
     } else if (word == "on") {
