@@ -1,8 +1,10 @@
 #include "server/rpc/connection_memory.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "foundation/base/check.h"
+#include "server/rpc/request_messages.h"
 
 namespace quorate::server::rpc {
 namespace {
@@ -10,11 +12,14 @@ namespace {
 // Most connections hold less, and never take the pool's lock.
 constexpr std::size_t kChargeBytes = std::size_t{64} << 10U;
 // Enough for a few calls of any size, however full the pool is.
-constexpr std::size_t kAlwaysAdmittedBytes = 4 * kChargeBytes;
+constexpr std::size_t kAlwaysAdmittedWindows = 4;
 constexpr std::size_t kFrameBytes = std::size_t{16} << 10U;
 constexpr std::size_t kSocketBufferBytes = std::size_t{256} << 10U;
 // TLS keeps its own copy of the buffer for up to this long.
 constexpr auto kSocketBufferIdle = std::chrono::seconds(2);
+// So many requests can wait for memory, each with a full window, before open_calls is full.
+constexpr std::size_t kWaitingRequestsMin = 512;
+constexpr std::size_t kStreamWindowBytesMax = std::size_t{128} << 10U;
 
 }  // namespace
 
@@ -22,6 +27,8 @@ ConnectionMemory::ConnectionMemory(const budget::ClientMemory& pools, net::Conne
     : pools_(pools),
       transport_(transport),
       client_(budget::MakeClient("", transport.remote_address())),
+      stream_window_bytes_(std::clamp(pools.open_calls->capacity() / kWaitingRequestsMin,
+                                      kDefaultWindowBytes, kStreamWindowBytesMax)),
       idle_timer_(transport.loop()) {}
 
 void ConnectionMemory::Recount(std::size_t before, std::size_t after) {
@@ -33,7 +40,7 @@ void ConnectionMemory::Recount(std::size_t before, std::size_t after) {
 }
 
 bool ConnectionMemory::IsCrowding() const {
-  return call_bytes_ > kAlwaysAdmittedBytes && pools_.open_calls->IsCrowdedByConnection(client_);
+  return call_bytes_ > kAlwaysAdmittedWindows * stream_window_bytes_ && pools_.open_calls->IsCrowdedByConnection(client_);
 }
 
 bool ConnectionMemory::HasSocketRoom() {

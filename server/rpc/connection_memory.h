@@ -1,6 +1,6 @@
 // ConnectionMemory: what one HTTP/2 connection holds beside the reservations of its calls.
 //
-// HTTP/2 lets a client open any number of calls, and send the first 64 KiB of each unasked. Nothing
+// HTTP/2 lets a client open any number of calls, and send the first window of each unasked. Nothing
 // can delay that, so it is charged to the pool open_calls, by the client's address. A connection
 // that crowds this pool has its new calls refused, and keeps those that run.
 //
@@ -31,6 +31,8 @@ class ConnectionMemory {
   bool HasSocketRoom();
   void Close();
   budget::Client client() const { return client_; }
+  // The flow-control window of a new stream. A longer request needs another round trip.
+  std::size_t stream_window_bytes() const { return stream_window_bytes_; }
 
  private:
   void ReleaseSocketBufferWhenIdle();
@@ -38,6 +40,7 @@ class ConnectionMemory {
   const budget::ClientMemory& pools_;
   const net::Connection& transport_;
   const budget::Client client_;
+  const std::size_t stream_window_bytes_;
   std::size_t call_bytes_ = 0;
   std::vector<budget::ReservationPtr> charges_;  // of equal size
   budget::ReservationPtr socket_buffer_;

@@ -153,7 +153,8 @@ H2Connection::~H2Connection() {
 
 void H2Connection::Begin(std::string_view already_read) {
   std::vector<nghttp2_settings_entry> settings{
-      {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE, kStreamWindowBytes},
+      {NGHTTP2_SETTINGS_INITIAL_WINDOW_SIZE,
+       static_cast<std::uint32_t>(memory_.stream_window_bytes())},
       {NGHTTP2_SETTINGS_MAX_HEADER_LIST_SIZE, kHeaderListMax}};
   // If there is no limit, the setting is left out, as in Go's server.
   if (options_.concurrent_streams_max != 0xffffffff)
@@ -402,8 +403,8 @@ void H2Connection::Consume(H2Stream& stream, std::size_t stream_bytes) {
 }
 
 void H2Connection::OpenWindow(H2Stream& stream, std::size_t bytes) {
-  const auto window =
-      static_cast<std::int32_t>(std::clamp<std::size_t>(bytes, kStreamWindowBytes, INT32_MAX));
+  const auto window = static_cast<std::int32_t>(
+      std::clamp<std::size_t>(bytes, memory_.stream_window_bytes(), INT32_MAX));
   nghttp2_session_set_local_window_size(session_, NGHTTP2_FLAG_NONE, stream.id(), window);
   MarkDirty();
 }

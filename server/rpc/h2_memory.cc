@@ -48,18 +48,19 @@ bool H2Stream::AdmitInput(std::size_t bytes) {
   return false;
 }
 
-// A request that does not fit the stream's first window stays with its client until there is memory
-// for it. Calls that may last for ever reserve nothing.
+// A large request is handled only when there is memory for it. Until then, all but its first window
+// stays with its client. Calls that may last for ever reserve nothing.
 void H2Stream::ReserveRequest() {
   if (request_memory_ != RequestMemory::kNone || connection_ == nullptr) return;
   const std::size_t bytes = messages_.announced_bytes();
-  if (kind_ != Kind::kUnary || bytes <= kStreamWindowBytes) return;
+  if (kind_ != Kind::kUnary || bytes <= kDefaultWindowBytes) return;
   if (method_served_->endless) return ReceiveRequest(nullptr);
   budget::Pool* const pool = connection_->options().memory.requests.get();
   const budget::Client sender = client();
   const std::size_t cost = 2 * bytes;  // the handler makes a copy
   if (auto memory = pool->TryReserve(sender, cost)) return ReceiveRequest(std::move(memory));
   request_memory_ = RequestMemory::kWaiting;
+  messages_.Pause();
   const auto granted = [weak = weak_from_this()](budget::ReservationPtr memory) {
     const std::shared_ptr<H2Stream> self = weak.lock();
     if (self == nullptr || self->cancelled()) return;
@@ -77,6 +78,9 @@ void H2Stream::ReceiveRequest(budget::ReservationPtr memory) {
     Recount();
   }
   connection_->OpenWindow(*this, messages_.announced_bytes());
+  if (!messages_.Resume()) return;
+  DeliverMessages();
+  if (remote_closed_) HalfClosed();
 }
 
 void H2Stream::Hold(budget::ReservationPtr memory) {

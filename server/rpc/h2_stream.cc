@@ -11,7 +11,8 @@ H2Stream::H2Stream(H2Connection& connection, std::int32_t id)
       transport_(connection.transport()),
       context_(connection.context()),
       id_(id),
-      messages_(connection.options().message_bytes_max) {}
+      messages_(connection.options().message_bytes_max, connection.memory().stream_window_bytes()) {
+}
 
 void H2Stream::HeadersDone() {
   if (kind_ != Kind::kPending || cancelled()) return;  // these are the request's trailers
@@ -81,7 +82,8 @@ std::size_t H2Stream::Data(std::string_view bytes) {
     return bytes.size();
   if (kind_ == Kind::kHttp) {
     // The handler reserves the memory of a larger body.
-    request_bytes_ = std::min(request_bytes_ + bytes.size(), kStreamWindowBytes);
+    request_bytes_ =
+        std::min(request_bytes_ + bytes.size(), connection_->memory().stream_window_bytes());
     Recount();
     body_.Add(bytes);
     DeliverBody();
@@ -140,7 +142,7 @@ void H2Stream::HalfClosed() {
   remote_closed_ = true;
   if (cancelled()) return;
   if (kind_ == Kind::kUnary) {
-    if (!request_.has_value()) FailNow(Code::kInternal, "unexpected EOF");
+    if (!request_.has_value() && !messages_.paused()) FailNow(Code::kInternal, "unexpected EOF");
     return;
   }
   if (kind_ == Kind::kHttp) {

@@ -13,7 +13,7 @@ bool RequestMessages::SetEncoding(std::string_view encoding) {
 
 void RequestMessages::Add(std::string_view bytes) {
   if (held_.empty() && bytes.size() >= kPrefixBytes) {
-    held_.reserve(std::min<std::size_t>(LengthAt(bytes) + kPrefixBytes, kStreamWindowBytes));
+    held_.reserve(std::min<std::size_t>(LengthAt(bytes) + kPrefixBytes, window_bytes_));
   }
   held_.append(bytes);
   unfreed_ += bytes.size();

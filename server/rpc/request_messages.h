@@ -21,13 +21,14 @@
 
 namespace quorate::server::rpc {
 
-// What a client may send on a new stream without asking: the default of HTTP/2.
-inline constexpr std::size_t kStreamWindowBytes = 65535;
+// What a client may send on a new stream without asking, unless the server allows more.
+inline constexpr std::size_t kDefaultWindowBytes = 65535;
 
 class RequestMessages {
  public:
   // A message may have `bytes_max` bytes, before and after it is unpacked.
-  explicit RequestMessages(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+  explicit RequestMessages(std::size_t bytes_max, std::size_t window_bytes = kDefaultWindowBytes)
+      : bytes_max_(bytes_max), window_bytes_(window_bytes) {}
 
   // Takes the header grpc-encoding. Returns false when such messages cannot be read.
   bool SetEncoding(std::string_view encoding);
@@ -81,6 +82,7 @@ class RequestMessages {
   Error Refuse(Error error);
 
   const std::size_t bytes_max_;
+  const std::size_t window_bytes_;
   std::string held_;         // messages with their prefixes, the last one incomplete
   std::size_t taken_ = 0;    // so much of held_ was given out by the running Deliver
   std::size_t unfreed_ = 0;  // bytes that arrived since the last TakeFreed

@@ -16,8 +16,8 @@ import (
 // The first argument with which the suite runs itself as the client of openCalls.
 const openCallsCommand = "open-calls-client"
 
-// openCalls keeps 10,000 puts of 100 kB in flight on one member. Their first 64 KiB exceed its memory, so it may refuse
-// streams. They have a process of their own, so that the quiet clients do not queue behind their goroutines.
+// openCalls keeps 10,000 puts of 100 kB in flight on one member. Their first windows exceed its memory, so it may
+// refuse streams. They have a process of their own, so that the quiet clients do not queue behind their goroutines.
 type openCalls struct{ minimum int }
 
 func (o openCalls) start(r *run, member *cluster.Member) error {

@@ -62,6 +62,26 @@ TEST_F(CallMemoryTest, LargeRequestsWaitForMemoryWhileSmallOnesPass) {
   EXPECT_TRUE(Reserved(false));
 }
 
+// A put of 100 kB waited a round trip for its window, although the pool was empty.
+TEST_F(CallMemoryTest, ARequestWithinTheFirstWindowArrivesAtOnceButStillWaitsForMemory) {
+  const RpcHarness harness(Options(std::chrono::minutes(1)));
+  const RawClient client(harness);
+  client.Greet();
+  client.Send(Frame(kSettings, /*flags=*/1, 0, ""));  // acknowledges the server's window
+  budget::ReservationPtr all = pool_->TryReserve({}, pool_->capacity());
+  const budget::ReservationPtr rest = pool_->TryReserve({1}, pool_->capacity() / 2);
+  const auto prefix = MakePrefix(100'000);
+  std::string request =
+      OpenStream(1, "/test.Echo/Unary") + Frame(kData, 0, 1, {prefix.data(), prefix.size()});
+  for (int frame = 1; frame <= 10; ++frame)
+    request += Frame(kData, /*flags=*/frame == 10 ? 1 : 0, 1, std::string(10'000, 'x'));
+  client.Send(request);
+  EXPECT_EQ(Sync(client).find("xxxxxxxxxx"), std::string::npos);
+  EXPECT_EQ(pool_->usage().waiting, 1U);
+  all.reset();
+  EXPECT_NE(client.ReadUntil("xxxxxxxxxx"), "");
+}
+
 TEST_F(CallMemoryTest, ARequestThatStopsHalfwayGivesUpItsMemoryWhenAnotherWaits) {
   const RpcHarness harness(Options(std::chrono::milliseconds(20)));
   const RawClient client(harness);
