@@ -40,7 +40,8 @@ void ConnectionMemory::Recount(std::size_t before, std::size_t after) {
 }
 
 bool ConnectionMemory::IsCrowding() const {
-  return call_bytes_ > kAlwaysAdmittedWindows * stream_window_bytes_ && pools_.open_calls->IsCrowdedByConnection(client_);
+  return call_bytes_ > kAlwaysAdmittedWindows * stream_window_bytes_ &&
+         pools_.open_calls->IsCrowdedByConnection(client_);
 }
 
 bool ConnectionMemory::HasSocketRoom() {

@@ -111,9 +111,13 @@ budget::ReservationPtr WatchOutput::ReserveBatch(const EventBatch& batch, std::s
 budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes, bool within_slack,
                                                    std::optional<budget::SharedId> id) {
   budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(client_, bytes, id);
-  budget::Pool& overflow = *context_.memory.write_responses;
-  if (memory == nullptr && within_slack && bytes <= overflow.capacity() / 2)
-    memory = overflow.TryReserve(client_, bytes, id);
+  if (memory == nullptr && within_slack) {
+    // A paused watcher is not reset for this memory, so the rest stays free for lists and writes.
+    budget::Pool& pool = *context_.memory.write_responses;
+    const std::size_t quarter = pool.capacity() / 4;
+    if (bytes <= 2 * quarter && pool.usage().reserved_bytes + bytes <= 3 * quarter)
+      memory = pool.TryReserve(client_, bytes, id);
+  }
   if (memory == nullptr) AwaitDrain(kSmallBytes);
   return memory;
 }

@@ -113,6 +113,17 @@ TEST_F(SlowClientsTest, AWatcherThatNeverReadsQueuesNoMoreRevisionsThanOnEtcd) {
   EXPECT_EQ(stuck.canceled, 1);
 }
 
+TEST_F(SlowClientsTest, PausedWatchersLeaveMemoryForTheResultsOfWrites) {
+  for (std::size_t host = 1; host <= 10; ++host) {
+    const std::string key = "a" + std::to_string(host);
+    Watch(key, Address(host, 1));
+    for (int i = 0; i < 30; ++i) Put(key, 100'000);
+  }
+  const budget::Pool& pool = *memory_.write_responses;
+  EXPECT_GT(pool.usage().reserved_bytes, pool.capacity() / 2);
+  EXPECT_LE(pool.usage().reserved_bytes, pool.capacity() / 4 * 3);
+}
+
 // A shared response stayed charged to the first stream's client until the last one had read it.
 TEST_F(SlowClientsTest, AFastWatcherDoesNotWaitForASlowOneThatSharedItsEvent) {
   Fill(2, 100'000);
