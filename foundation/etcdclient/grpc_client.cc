@@ -130,9 +130,10 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
   int auth_changes_left = options_.token.empty() ? kAuthChangesMax : 0;  // a given token stays old
   Error last{Code::kUnavailable, "no endpoint was tried"};
   bool tried = false;
+  const milliseconds dial_timeout = std::max(options_.dial_timeout, milliseconds(1));
   for (milliseconds pause = kPauseFirst;; pause = std::min(pause * 2, kPauseMax)) {
     Round round = MakeRound(candidates, pinned ? 0 : preferred_->load());
-    const Deadline dialing(std::max(options_.dial_timeout, milliseconds(1)));
+    Deadline dialing(dial_timeout);
     // After a failure, endpoints that are still connecting are left to the next round, if there is
     // one. A silent one would otherwise delay the retry on a member that has recovered meanwhile.
     for (bool waits = true; !round.empty();) {
@@ -174,6 +175,8 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
       if (deadline.Passed()) break;
       round.Remove(index);
       waits = options.one_round;
+      // The others may not have been dialed while this one was connected.
+      if (choice.connected == Connected::kYes) dialing = Deadline(dial_timeout);
     }
     if (options.one_round) {
       if (!method.repeatable) last.reason = kReasonNotSent;  // Decide gives up on one that was sent

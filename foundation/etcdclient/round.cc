@@ -1,5 +1,7 @@
 #include "foundation/etcdclient/round.h"
 
+#include <grpcpp/channel.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -8,6 +10,7 @@ namespace quorate::etcdclient {
 namespace {
 
 constexpr std::chrono::milliseconds kHeadStart{50};
+constexpr std::chrono::milliseconds kHeadStartOverLeftEndpoint{1000};
 // gRPC cannot cancel a wait for a channel's state, so it cannot wait for one of several channels.
 constexpr std::chrono::milliseconds kPollInterval{10};
 
@@ -22,13 +25,17 @@ Round::Round(std::vector<std::shared_ptr<grpc::Channel>> channels, std::size_t p
 
 Round::Choice Round::Await(std::chrono::milliseconds timeout) const {
   using std::chrono::milliseconds;
-  if (left_.size() == 1) return Poll(timeout);
+  if (left_.size() == 1) return Poll(timeout, /*avoids_last=*/false);
+  const std::shared_ptr<grpc::Channel>& last = channels_[left_.back()];
+  bool avoids_last = last != nullptr && last->GetState(false) == GRPC_CHANNEL_READY;
   const auto begin = std::chrono::steady_clock::now();
   for (milliseconds wait = std::min(timeout, kHeadStart);;) {
-    const Choice choice = Poll(wait);
+    const Choice choice = Poll(wait, avoids_last);
     const auto spent = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - begin);
-    if (choice.connected != Connected::kPending || spent >= timeout) return choice;
-    wait = std::min(timeout - spent, kPollInterval);
+    if (choice.connected != Connected::kPending || (spent >= timeout && !avoids_last))
+      return choice;
+    avoids_last = avoids_last && spent < std::min(timeout / 2, kHeadStartOverLeftEndpoint);
+    wait = std::clamp(timeout - spent, milliseconds(0), kPollInterval);
   }
 }
 
@@ -36,10 +43,10 @@ void Round::Remove(std::size_t index) {
   std::erase(left_, index);
 }
 
-Round::Choice Round::Poll(std::chrono::milliseconds wait) const {
+Round::Choice Round::Poll(std::chrono::milliseconds wait, bool avoids_last) const {
   std::optional<std::size_t> pending;
   for (const std::size_t index : left_) {
-    if (channels_[index] == nullptr) continue;
+    if (channels_[index] == nullptr || (avoids_last && pending && index == left_.back())) continue;
     const Connected connected =
         AwaitConnection(*channels_[index], pending ? std::chrono::milliseconds(0) : wait);
     if (connected == Connected::kYes) return {index, connected};

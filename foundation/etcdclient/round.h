@@ -2,6 +2,8 @@
 //
 // The endpoints are dialed together, so one that is silent does not hold up the others. The
 // preferred one has a short head start: while it is healthy, the client opens no other connection.
+// An endpoint that the client has just left is the last one. It may hang although it is connected,
+// so the others get a longer head start over it.
 //
 // Thread: one.
 // Source: RFC 8305, "Happy Eyeballs" (the head start).
@@ -36,8 +38,9 @@ class Round {
   void Remove(std::size_t index);
 
  private:
-  // Checks each endpoint once. Only the first that is still connecting gets `wait`.
-  Choice Poll(std::chrono::milliseconds wait) const;
+  // Checks each endpoint once. Only the first that is still connecting gets `wait`. The last is
+  // passed over for such an endpoint if `avoids_last`.
+  Choice Poll(std::chrono::milliseconds wait, bool avoids_last) const;
 
   const std::vector<std::shared_ptr<grpc::Channel>> channels_;
   std::vector<std::size_t> left_;  // in the order of preference

@@ -221,6 +221,18 @@ TEST_F(LiveTest, ASilentEndpointDoesNotHoldUpTheOthers) {
   }
 }
 
+// With a distant next endpoint, the client went back to the hung one that it had just left.
+TEST_F(LiveTest, TheEndpointBeforeThePreferredOneIsTakenLastAlthoughItIsConnected) {
+  const net::Greeter connecting("");
+  const auto client =
+      MakeClient({.endpoints = {etcd_->endpoint()}, .dial_timeout = seconds(20)}).value();
+  ASSERT_TRUE(client->MemberList(false).ok());
+  client->SetEndpoints({connecting.address(), etcd_->endpoint()});
+  const auto begin = std::chrono::steady_clock::now();
+  EXPECT_TRUE(client->MemberList(false, {.timeout = seconds(30)}).ok());
+  EXPECT_GE(std::chrono::steady_clock::now() - begin, milliseconds(900));
+}
+
 TEST_F(LiveTest, LeavesAMemberThatStopsResponding) {
   const test::ScratchDirectory scratch;
   const std::string url = "http://127.0.0.1:" + std::to_string(test::FreePort());
