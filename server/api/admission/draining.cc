@@ -94,6 +94,10 @@ bool TurnAway(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served serv
   return true;
 }
 
+bool RetriesReads(const rpc::Call& call) {
+  return LibraryOf(call) != ClientLibrary::kUnknown;
+}
+
 // Both clients reopen these streams without a limit.
 std::optional<Error> ReasonToMove(const fitness::Verdict& verdict, const rpc::Stream& stream) {
   if (!verdict.refuses || verdict.reaches_leader || verdict.unfit == UnfitReason::kDiskFull)

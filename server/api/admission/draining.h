@@ -25,6 +25,10 @@ namespace quorate::server::api {
 // Returns true if it has ended the call.
 bool TurnAway(const fitness::Verdict& verdict, rpc::UnaryCall& call, Served served);
 
+// Whether the client repeats a read that has timed out, on another member if it has one. Any
+// thread.
+bool RetriesReads(const rpc::Call& call);
+
 // Returns the error after which the client reopens its stream, if it should. This is asked for a
 // keep-alive stream that has a renewal to make, and for a watch that must end anyway because it
 // requires a leader. Any thread.

@@ -9,6 +9,7 @@
 #include "server/api/admission/space.h"
 #include "server/api/caller_identity.h"
 #include "server/api/kv/call_recipient.h"
+#include "server/api/kv/client_read.h"
 #include "server/api/kv/range_stream.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
@@ -73,11 +74,13 @@ void Range(const Context& context, CallPtr call, etcdserverpb::RangeRequest requ
   }
   const auto consistency = ConsistencyOf(request.serializable());
   Caller caller = Identify(context, *call);
-  context.Read(consistency, [&context, call = std::move(call), request = std::move(request),
-                             caller = std::move(caller)](Status status, const State* state) {
-    if (!status.ok()) return FailRead(context, *call, std::move(status));
-    ReadRange(*state, call, request, caller);
-  });
+  const rpc::Call& asked = *call;
+  ReadForClient(context, asked, consistency,
+                [&context, call = std::move(call), request = std::move(request),
+                 caller = std::move(caller)](Status status, const State* state) {
+                  if (!status.ok()) return FailRead(context, *call, std::move(status));
+                  ReadRange(*state, call, request, caller);
+                });
 }
 
 // Refuses a write that does not fit the quota, and raises the alarm. The alarm stops the writes of
@@ -235,12 +238,13 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
   if (apply::IsReadOnly(request)) {
     const auto consistency = ConsistencyOf(apply::IsSerializable(request));
     Caller caller = Identify(context, *call);
-    context.Read(consistency,
-                 [&context, call, request = std::move(request), caller = std::move(caller)](
-                     Status status, const State* state) mutable {
-                   if (!status.ok()) return FailRead(context, *call, std::move(status));
-                   ReadTxn(*state, call, std::move(request), caller);
-                 });
+    const rpc::Call& asked = *call;
+    ReadForClient(context, asked, consistency,
+                  [&context, call, request = std::move(request), caller = std::move(caller)](
+                      Status status, const State* state) mutable {
+                    if (!status.ok()) return FailRead(context, *call, std::move(status));
+                    ReadTxn(*state, call, std::move(request), caller);
+                  });
     return;
   }
   if (const std::uint64_t cost = apply::TxnCost(request); !HasSpace(context, cost)) {

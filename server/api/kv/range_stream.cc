@@ -10,6 +10,7 @@
 #include "server/api/admission/observed_call.h"
 #include "server/api/caller_identity.h"
 #include "server/api/kv/call_recipient.h"
+#include "server/api/kv/client_read.h"
 #include "server/apply/check.h"
 #include "server/mvcc/range_task.h"
 
@@ -212,13 +213,13 @@ void RangeStream(const Context& context, const StreamPtr& stream) {
     if (Status good = CheckRangeStream(request); !good.ok()) return call->Finish(std::move(good));
     reader->NoteArrived(message);
     const auto consistency = ConsistencyOf(request.serializable());
-    context.Read(consistency,
-                 [&context, reader, call, request = std::move(request),
-                  caller = Identify(context, *call)](Status status, const State* state) mutable {
-                   if (status.ok()) return reader->Begin(*state, std::move(request), caller);
-                   context.usage->reads_failed.fetch_add(1, std::memory_order_relaxed);
-                   call->Finish(std::move(status));
-                 });
+    ReadForClient(context, *call, consistency,
+                  [&context, reader, call, request = std::move(request),
+                   caller = Identify(context, *call)](Status status, const State* state) mutable {
+                    if (status.ok()) return reader->Begin(*state, std::move(request), caller);
+                    context.usage->reads_failed.fetch_add(1, std::memory_order_relaxed);
+                    call->Finish(std::move(status));
+                  });
   });
   stream->OnHalfClose([asked, weak] {
     const StreamPtr call = weak.lock();

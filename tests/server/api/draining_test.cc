@@ -66,6 +66,21 @@ TEST_F(DrainingTest, AnswersOnlyFromItsOwnDataAndProposesNothing) {
   EXPECT_EQ(Put(), "ok");
 }
 
+// On a stalled disk, jetcd lost a list with a long deadline that etcd let wait.
+TEST_F(DrainingTest, AReadWaitsForItsIndexToBeAppliedUnlessItsClientRetries) {
+  member_.node.apply_timeouts = 1;
+  etcdserverpb::RangeRequest range;
+  range.set_key("a");
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), errors::kTimedOutWaitingForApply);
+  client_.clear();
+  member_.node.apply_timeouts = 3;
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), "ok");
+  member_.node.apply_timeouts = 3;
+  CallMethod(member_.router, "/etcdserverpb.KV/Range", range.SerializeAsString())->Cancel();
+  member_.node.Run();
+  EXPECT_EQ(member_.node.apply_timeouts, 2) << "a cancelled read is not repeated";
+}
+
 TEST_F(DrainingTest, TheGoClientGetsTheErrorAfterWhichItRetriesAWrite) {
   client_["user-agent"] = "app grpc-go/1.82.1";
   Become(UnfitReason::kNoLeader);

@@ -108,6 +108,10 @@ class LocalNode final : public node::Node, public apply::Waiters {
   void ProposeConfChange(raft::ConfChange, Done done) override { done({}); }
   void Read(node::Consistency, Done read) override {
     if (const auto first = std::exchange(before_read, nullptr)) first();
+    if (apply_timeouts > 0) {
+      --apply_timeouts;
+      return Post([read = std::move(read)] { read(errors::TimedOutWaitingForApply()); });
+    }
     const bool leads_on = leader_changes == 0;
     if (!leads_on) --leader_changes;
     Post([read = std::move(read), leads_on] {
@@ -135,6 +139,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   std::vector<std::string> log;       // what was proposed
   std::function<void()> before_read;  // runs once, before the next read
   int leader_changes = 0;             // this many upcoming reads see a leader change
+  int apply_timeouts = 0;  // so many reads get their index, but it is not applied in time
 
  private:
   Components components_;
