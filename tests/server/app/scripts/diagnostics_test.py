@@ -138,8 +138,8 @@ class TopTest(MembersTest):
             body = json.dumps({"create_request": {"key": encode("/w/"), "range_end": encode("/w0")}})
             stalled.sendall(f"POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
             stalled.recv(1)
-            for _ in range(30):
-                http("/v3/kv/put", {"key": encode("/w/k"), "value": encode("x" * 1_000_000)})
+            for _ in range(250):  # a stream may have 129 revisions unread, besides those in its socket
+                http("/v3/kv/put", {"key": encode("/w/k"), "value": encode("x" * 120_000)})
             watcher = self.ctl_json("top")["watchers"]["lagging"][0]
             self.assertEqual((watcher["key"], watcher["blocked"], watcher["client"]),
                              ("/w/*", True, f"127.0.0.1:{stalled.getsockname()[1]}"))
