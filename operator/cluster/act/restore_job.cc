@@ -98,7 +98,7 @@ void AddSettingsOfMember(const Json& member, bool all, Json& pod) {
     if ((all || prepares) && name != kGuardContainer && !HasNamed(spec, "initContainers", name))
       containers.push_back(one);
   }
-  for (const Json& volume : from["volumes"]) {
+  for (const Json& volume : from.value("volumes", Json::array())) {
     const Json name = volume.value("name", Json());
     const auto mounts = [&](const Json& one) { return HasNamed(one, "volumeMounts", name); };
     if (name != "data" && std::ranges::any_of(containers, mounts) &&
@@ -164,8 +164,10 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
   Json& container = spec["containers"][0];
   container["name"] = "restore";
   container["volumeMounts"].push_back({{"name", "data"}, {"mountPath", kVolumeFolder}});
-  for (const char* field : {"resources", "imagePullPolicy"})
-    container[field] = member["spec"]["containers"][0][field];
+  const Json& server = member["spec"]["containers"][0];
+  for (const char* field : {"resources", "imagePullPolicy"}) {
+    if (server.contains(field)) container[field] = server[field];  // spec.pod may remove it
+  }
   // A server from another image may be older, and gets etcd's format, which every release imports.
   if (desired.spec().server == api::ServerKind::kQuorate &&
       container["image"] == desired.reference) {
