@@ -126,6 +126,11 @@ def random_chain(random, title):
     for spec in {"leaf": [chain.leaf], "intermediate": [chain.leaf, *intermediates]}.get(chain.trust, []):
         spec.negative_serial = False
         spec.key = "p256" if spec.key == "secp256k1" else spec.key
+    if chain.trust == "leaf":
+        # OpenSSL does not present a leaf whose signature Go's signature_algorithms_cert omits, so etcd would not see it.
+        chain.leaf.digest = chain.leaf.digest.replace("sha224", "sha1")
+        for spec in intermediates:
+            spec.key = spec.key.replace("ed448", "ed25519")
     return chain
 
 
