@@ -121,8 +121,15 @@ Verdict Judge::Detail(Instant now, const Vitals& vitals,
   const bool is_prolonged = symptom->age >= kProlongedFault * limit_;
   verdict.refuses = is_full || is_prolonged || now - applied_at_ >= limit_ / 2;
   verdict.has_fit_peer = !FitPeers().empty();
-  verdict.reaches_leader = !verdict.loop_blocked && !leaderless_since_ && vitals.leader != self_;
+  verdict.reaches_leader = !verdict.loop_blocked && !leaderless_since_ && vitals.leader != self_ &&
+                           !IsAbsent(vitals.leader);
   return verdict;
+}
+
+// A link can fail in one direction, so a member may hear a leader that does not hear it.
+bool Judge::IsAbsent(MemberId member) const {
+  const auto found = peers_.find(member);
+  return found != peers_.end() && found->second.absent_since.has_value();
 }
 
 std::set<MemberId> Judge::FitPeers() const {

@@ -91,6 +91,7 @@ class Judge {
   std::vector<MemberId> UpdatePeers(Instant now, const std::vector<MemberId>& voters, bool asks);
   Verdict Decide(Instant now, const std::optional<Symptom>& symptom, std::size_t majority);
   Verdict Detail(Instant now, const Vitals& vitals, const std::optional<Symptom>& symptom) const;
+  bool IsAbsent(MemberId member) const;
   std::set<MemberId> FitPeers() const;
   std::size_t CountPossiblyFit(bool may_be_cut_off) const;
   std::size_t CountWithRoom(Instant now) const;

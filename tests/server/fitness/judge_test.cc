@@ -91,6 +91,17 @@ TEST_F(JudgeTest, AMemberThatIsCutOffKnowsOfNoFitPeer) {
             (Verdict{.unfit = UnfitReason::kNoLeader, .drains = true, .refuses = true}));
 }
 
+TEST_F(JudgeTest, AFollowerThatItsLeaderDoesNotAnswerCannotForwardRenewals) {
+  second_.kind = Kind::kSilent;
+  third_.report.leader = MemberId{2};
+  vitals_.read_waiting = seconds(3);
+  const Verdict verdict = RunFor(seconds(3)).verdict;
+  EXPECT_TRUE(verdict.refuses);
+  EXPECT_FALSE(verdict.reaches_leader);
+  second_.kind = Kind::kReport;
+  EXPECT_TRUE(RunFor(seconds(1)).verdict.reaches_leader);
+}
+
 TEST_F(JudgeTest, AFullDiskRaisesTheAlarmOnlyIfNoMajorityHasRoom) {
   vitals_.disk_full = true;
   EXPECT_FALSE(RunFor(judge_.interval()).raise_no_space) << "nobody has answered yet";
