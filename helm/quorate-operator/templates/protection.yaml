@@ -43,7 +43,7 @@ spec:
       'with helm upgrade if it is in the values of the release, or else with kubectl'
     reason: Forbidden
 ---
-# Warns whoever protects the cluster of a Helm release that lacks the hook. Protection in the values adds the prune annotation.
+# Warns when kubectl protects the cluster of a Helm release without the hook. Protection by values adds the prune annotation.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
