@@ -6,6 +6,7 @@
 #include "foundation/base/json_text.h"
 #include "foundation/base/text_codec.h"
 #include "foundation/io/clock.h"
+#include "operator/kube/undeclared_fields.h"
 
 namespace quorate::op::kube {
 namespace {
@@ -193,15 +194,21 @@ Result<std::optional<Json>> Client::ApplyStatus(const Resource& resource, Json s
                                                 OnConflict conflict) {
   PatchOptions options;
   options.subresource = "status";
+  const auto apply = [&] {
+    Result<Json> applied = Apply(resource, status, options);
+    while (!applied.ok() && RemoveUndeclaredFields(applied.error(), status))
+      applied = Apply(resource, status, options);
+    return applied;
+  };
   Result<Json> written = Error{Code::kAborted, "the version of the object is not known"};
-  if (!ResourceVersion(status).empty()) written = Apply(resource, status, options);
+  if (!ResourceVersion(status).empty()) written = apply();
   if (!written.ok() && IsConflict(written.error()) && conflict == OnConflict::kRetry) {
     const auto present = Get(resource, RefOf(status));
     if (!present.ok() && IsNotFound(present.error())) return std::optional<Json>();
     if (!present.ok()) return present.error();
     if (Uid(*present) != Uid(status)) return std::optional<Json>();
     status["metadata"]["resourceVersion"] = ResourceVersion(*present);
-    written = Apply(resource, status, options);
+    written = apply();
   }
   if (!written.ok() && IsNotFound(written.error())) return std::optional<Json>();
   if (!written.ok()) return written.error();

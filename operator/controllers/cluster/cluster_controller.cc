@@ -85,28 +85,21 @@ bool AwaitsNewMember(const plan::Plan& plan, api::Time now) {
   return adds_member && plan.look_again && !plan.NeedsUser() && now - plan.since < kQuickPollsFor;
 }
 
-// Removes what the CRDs of 0.5 reject, or else those of 0.4, if `error` is such a rejection.
-// Returns whether the status has changed.
+// Removes the choices that the CRDs of 0.5 reject, or else those that the CRDs of 0.4 do, if
+// `error` is a rejection. Returns whether the status has changed.
 bool FitOlderCrds(const Error& error, api::ClusterStatus& status) {
-  // Server-side apply does not prune unknown fields. It fails, and only the text gives the cause.
-  const bool lacks_field = error.message.find("field not declared in schema") != std::string::npos;
-  if (!lacks_field && kube::ReasonOf(error) != kube::Reason::kInvalid) return false;
-  const api::ClusterStatus rejected = status;
-  status.closed_revision.reset();
-  std::erase_if(status.choices,
-                [](const api::Choice& one) { return one.action == api::ChoiceAction::kReopen; });
-  for (api::Choice& choice : status.choices) choice.risks.clear();
-  if (status != rejected) return true;
+  if (kube::ReasonOf(error) != kube::Reason::kInvalid) return false;
+  const auto reopens = [](const api::Choice& one) {
+    return one.action == api::ChoiceAction::kReopen;
+  };
+  if (std::erase_if(status.choices, reopens) > 0) return true;
   // The choices after Adopt go too, so that none of them looks like the best one. The message still
   // has the ID of the first.
-  status.choices.erase(
-      std::ranges::find(status.choices, api::ChoiceAction::kAdopt, &api::Choice::action),
-      status.choices.end());
-  if (lacks_field) {
-    status.reached.images.clear();
-    for (api::Choice& choice : status.choices) choice.side.clear();
-  }
-  return status != rejected;
+  const auto adopt =
+      std::ranges::find(status.choices, api::ChoiceAction::kAdopt, &api::Choice::action);
+  if (adopt == status.choices.end()) return false;
+  status.choices.erase(adopt, status.choices.end());
+  return true;
 }
 
 double ConditionValue(api::ConditionStatus status) {

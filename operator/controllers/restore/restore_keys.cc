@@ -98,7 +98,7 @@ api::Choice PlanOfKeys(const RestoreInput& input) {
   }
   if (const auto leased = keys.created_with_lease; leased.value_or(keys.created) != 0) {
     text += "Keys with a live lease come back (" +
-            (leased ? std::to_string(*leased) : "this image does not count them") +
+            (leased ? std::to_string(*leased) : "an older image or CRD does not count them") +
             "), even a lock that its owner has released; spec.skipLeased leaves them out. ";
   }
   text += "Keys of " + DescribeCluster(input) + " will be restored from " + DescribeSource(input) +

@@ -226,7 +226,9 @@ TEST_F(OperatorImageTest, AnOlderPullSecretHealsThePodsOnceTheOperatorHasIt) {
 
 TEST_F(OperatorImageTest, TheStatusIsWrittenWithOlderCrdsAndGetsTheImagesAfterTheirUpgrade) {
   scene_.api.SetAdmission([](const kube::Resource& /*resource*/, const Json& object) {
-    return kube::Find(object, "/status/reached/images") ? "field not declared in schema" : "";
+    return kube::Find(object, "/status/reached/images")
+               ? "a: .status.reached.images: field not declared in schema"
+               : "";
   });
   RunOperator("quorate:abc");
   Create();

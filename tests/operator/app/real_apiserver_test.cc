@@ -169,17 +169,20 @@ spec: {clusterRef: {name: a}, storeRef: {name: s}, deletionPolicy: Delete}
   EXPECT_NE(Log().find("the EtcdBackup CRD is being deleted"), std::string::npos) << Log();
 }
 
-// The cluster controller recognizes older CRDs by this text.
-TEST_F(RealApiServerTest, AStatusFieldThatTheCrdLacksIsRejectedAndNotPruned) {
+// With the CRDs of 0.5, a restore of keys could never write its plan.
+TEST_F(RealApiServerTest, AStatusIsWrittenWithoutTheFieldsThatTheCrdLacks) {
   InstallCrds();
   ASSERT_EQ(Apply(kCluster), "");
   Json cluster = kube::MakeObject(resources::kEtcdClusters, {"default", "a"});
   cluster["metadata"]["uid"] = kube::Uid(Get(resources::kEtcdClusters, "a"));
-  cluster["status"]["reached"]["later"] = "x";
+  cluster["status"] = Json::parse(R"({"phase": "Ready", "later": 1, "latest": 2,
+      "members": [{"name": "a-0", "later": 1}, {"name": "a-1", "later": 1}]})");
   const auto written = client_->ApplyStatus(resources::kEtcdClusters, cluster);
-  ASSERT_FALSE(written.ok());
-  EXPECT_NE(written.error().message.find("field not declared in schema"), std::string::npos)
-      << written.error().message;
+  ASSERT_TRUE(written.ok()) << written.error().message;
+  const Json stored = Get(resources::kEtcdClusters, "a");
+  EXPECT_EQ(kube::Text(stored, "/status/phase"), "Ready");
+  EXPECT_EQ(kube::Text(stored, "/status/members/1/name"), "a-1");
+  EXPECT_EQ(stored["status"].dump().find("late"), std::string::npos) << stored["status"];
 }
 
 TEST_F(RealApiServerTest, TheSeedIsMadeAndEverythingIsSaid) {

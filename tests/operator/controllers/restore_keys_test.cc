@@ -90,7 +90,7 @@ TEST_F(KeyModesTest, AnOlderImageIsNotTakenToRestoreNoLeasedKeys) {
   EXPECT_EQ(Image("back-compare"), "registry/quorate:0.5.0");
   Json status = StatusAfter("back-compare", R"("created":9)");
   EXPECT_FALSE(status["keys"].contains("createdWithLease"));
-  EXPECT_THAT(kube::Text(status, "/plan"), HasSubstr("this image does not count them"));
+  EXPECT_THAT(kube::Text(status, "/plan"), HasSubstr("an older image or CRD does not count them"));
 }
 
 TEST_F(KeyModesTest, SkipLeasedRunsAnImageThatKnowsTheFlag) {

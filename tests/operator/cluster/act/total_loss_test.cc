@@ -124,7 +124,9 @@ TEST_F(TotalLossTest, BothSidesOfAForkAreOfferedWithOlderCrds) {
   Begin("Manual");
   for (auto& point : stored_.points) point.side = point.location;
   cluster_.api.SetAdmission([](const kube::Resource& /*resource*/, const Json& object) {
-    return kube::Find(object, "/status/choices/0/side") ? "field not declared in schema" : "";
+    return kube::Find(object, "/status/choices/0/side")
+               ? "a: .status.choices[0].side: field not declared in schema"
+               : "";
   });
   LoseAll();
   Pass(70);
