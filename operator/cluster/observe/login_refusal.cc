@@ -23,6 +23,8 @@ std::optional<plan::LoginRefusal> LoginRefusalOf(const api::EtcdCluster& cluster
 
 plan::LoginRefusal RefusedCredentials(const api::EtcdCluster& cluster) {
   if (model::UsesTls(cluster)) return {.remedy = "a client certificate with the common name root"};
+  if (cluster.spec.server == api::ServerKind::kEtcd && !model::LogsInAsRoot(cluster))
+    return {.remedy = "etcdctl auth disable, because spec.auth needs TLS with server Etcd"};
   std::string remedy = "the password that root has in the cluster's data, in Secret " +
                        pki::RootSecretName(cluster.meta.name) + " under the key password";
   if (!model::LogsInAsRoot(cluster))
