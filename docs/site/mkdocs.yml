@@ -100,6 +100,7 @@ nav:
   - Applications:
       - applications/index.md
       - kube-apiserver: applications/kube-apiserver.md
+      - Kubernetes events: applications/kubernetes-events.md
       - Kamaji: applications/kamaji.md
       - HyperShift: applications/hypershift.md
       - vcluster: applications/vcluster.md
