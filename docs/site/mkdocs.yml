@@ -189,6 +189,7 @@ nav:
       - internals/reconcile-loop.md
       - internals/life-of-a-put.md
       - internals/life-of-a-list.md
+      - internals/life-of-a-restore.md
       - internals/reads-and-watches.md
       - internals/storage.md
       - internals/consistency-checks.md
