@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds the Dockerfile with Docker's legacy builder, in a container with 5 GB of memory, and the plugin. The context is
-# a clone of HEAD as Git for Windows makes it. With the argument "quick", no C++ is compiled.
+# a clone as Git for Windows makes it, with the uncommitted changes to tracked files. With the argument "quick", no C++
+# is compiled.
 # The daemon is Debian's. It runs from a temporary directory, and leaves the host's network and any other Docker alone.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -55,7 +56,10 @@ docker load --quiet --input base.tar
 cp -rL /usr/local/share/ca-certificates authorities
 printf 'FROM %s\nCOPY . /usr/local/share/ca-certificates/\n' "$BASE" >authorities/Dockerfile
 docker build --quiet --tag "$BASE" authorities
+# The gate credits the working tree. This commit has its changes, and alters neither the tree nor the stash.
+commit=$(git -C "$ROOT" stash create)
 git clone --quiet --config core.autocrlf=true "$ROOT" clone
+[ -z "$commit" ] || { git -C clone fetch --quiet origin "$commit" && git -C clone checkout --quiet "$commit"; }
 clone/deploy/plugin.sh --docker plugin >plugin.log 2>&1 || { tail -30 plugin.log >&2; fail "the plugin does not build"; }
 plugin/kubectl-quorate --help >/dev/null || fail "the plugin does not run"
 
