@@ -1,5 +1,6 @@
 // Package embed is the part of etcd's embedding API that Kubernetes' storage tests use. Its server is a child
-// process: the program in the environment variable QUORATE_SERVER.
+// process: the program in the environment variable QUORATE_SERVER. Its log is appended to the file in
+// QUORATE_SERVER_LOG.
 package embed
 
 import (
@@ -94,13 +95,15 @@ func (s *Server) Stop() {
 	<-s.exited
 }
 
-func (s *Server) supervise(stderr io.Reader) {
+func (s *Server) supervise(stderr io.Reader, file *os.File) {
+	defer file.Close()
 	defer close(s.exited)
 	defer close(s.failure)
 	var log strings.Builder
 	ready := false
 	for lines := bufio.NewScanner(stderr); lines.Scan(); {
 		fmt.Fprintln(&log, lines.Text())
+		fmt.Fprintln(file, s.config.Dir, lines.Text()) // the directory tells concurrent servers apart
 		if !ready && strings.Contains(lines.Text(), "ready to serve client requests") {
 			ready = true
 			close(s.ready)
@@ -124,6 +127,10 @@ func StartEtcd(config *Config) (*Etcd, error) {
 		exited:  make(chan struct{}),
 		failure: make(chan error, 1),
 	}
+	file, err := os.OpenFile(os.Getenv("QUORATE_SERVER_LOG"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return nil, fmt.Errorf("open QUORATE_SERVER_LOG: %w", err)
+	}
 	stderr, err := server.command.StderrPipe()
 	if err != nil {
 		return nil, err
@@ -131,7 +138,7 @@ func StartEtcd(config *Config) (*Etcd, error) {
 	if err := server.command.Start(); err != nil {
 		return nil, fmt.Errorf("start QUORATE_SERVER: %w", err)
 	}
-	go server.supervise(stderr)
+	go server.supervise(stderr, file)
 	select {
 	case <-server.ready:
 		return &Etcd{Server: server}, nil
