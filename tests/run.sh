@@ -14,12 +14,13 @@
 #   --ci            prints the 20 slowest tests. If pods run as containers, a skipped test is a failure.
 #   --slow          the tests that take hours: sanitizers, fuzzing, etcd's test suites, upgrades and long runs.
 #                   PART is the name of one, or of a group such as "e2e". Many need root.
-#   --slow release  the parts that a release must pass, except those that have passed with the current sources
-#   --list          shows the slow parts, their durations, and which of them have passed
+#   --slow release  the parts that a release must pass, except those that have passed with the current inputs
+#   --list          shows the slow parts, their durations, and which of them have passed or failed
 #
 # Only installing packages needs root; other users get the command to run. The summary names each test that could not
-# run, and why. Seeds follow the commit, unless QUORATE_SEED_BASE is set. The log is build/release/tests.log; each slow
-# part has its own in build/release/slow. tests/README.md has the durations.
+# run, and why. Seeds follow the commit, unless QUORATE_SEED_BASE is set. A slow part that has failed keeps its seed
+# until it passes. The log is build/release/tests.log; each slow part has its own in build/release/slow.
+# tests/README.md has the durations.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

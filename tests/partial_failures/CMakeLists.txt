@@ -9,10 +9,8 @@ set_tests_properties(partial_failures.short PROPERTIES LABELS chaos TIMEOUT 1800
 # A sample of the client matrix. A stall of 3 s makes a member drain, and is far from every timeout and TTL.
 add_test(NAME partial_failures.matrix_sample COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --matrix --allow-elections
   --clients go,*ctl,python-*,node stall-3s)
-add_test(NAME partial_failures.matrix COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --matrix)
-set_tests_properties(partial_failures.matrix_sample partial_failures.matrix PROPERTIES LABELS chaos TIMEOUT 1800
+set_tests_properties(partial_failures.matrix_sample PROPERTIES LABELS chaos TIMEOUT 1800
   COST 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
-set_tests_properties(partial_failures.matrix PROPERTIES LABELS slow TIMEOUT 10800 RUN_SERIAL TRUE)
 
 add_test(NAME partial_failures.matrix_verdict COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} test -count=1 -vet=off -trimpath
   -gcflags=all=-dwarf=false .)

@@ -6,7 +6,8 @@ set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES "${CMAKE_CURRENT_BINAR
 
 add_test(NAME tiers.every_test_is_in_one COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/check.py ${PROJECT_BINARY_DIR})
 add_test(NAME tiers.runner COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/runner_test.py)
-set_tests_properties(tiers.every_test_is_in_one tiers.runner PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 20)
+add_test(NAME tiers.inputs COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/inputs_test.py ${PROJECT_BINARY_DIR})
+set_tests_properties(tiers.every_test_is_in_one tiers.runner tiers.inputs PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 20)
 
 # The slow tests that run a script or a test program with larger settings. Each has a row in slow.txt, as do the slow
 # tests that other directories define.
@@ -29,8 +30,22 @@ quorate_slow_test(platforms.oldest_kubernetes tests/release/kubernetes_version.s
 quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission membership users)
 
 quorate_slow_test(debian13.default deploy/debian13.sh tests/run.sh)
-quorate_slow_test(debian13.rollback tests/release/debian13.sh rollback)
-quorate_slow_test(debian13.storage_faults tests/release/debian13.sh faults)
+
+# These test the programs of the release. CI runs samples of chaos, the sweep and the matrix with its own build.
+set(on_debian13 tests/release/debian13.sh)
+quorate_slow_test(full.chaos ${on_debian13} bin/quorate-chaos
+  tests/chaos/run --minutes 2 --round-seconds 60 --members 0 --faults 13)
+quorate_slow_test(storage_faults.all ${on_debian13} bin/libquorate-faults.so bin/quorate-move-to-level
+  python3 -B tests/storage_faults/sweep.py)
+# The earlier release is built outside of Debian 13, with the older RocksDB.
+quorate_slow_test(debian13.rollback sh -c "image=$(tests/peers/install-release eda7476f) && \
+  exec ${on_debian13} python3 -B tests/server/app/scripts/mixed_releases.py \"$image\"")
+# Other projects' tests and clients keep the curl, Python and PostgreSQL with which their expected results were recorded.
+quorate_slow_test(judges.robustness ${on_debian13} --only-programs tests/conformance/suite/run --suite robustness)
+quorate_slow_test(judges.kubernetes ${on_debian13} --only-programs tests/conformance/suite/kubernetes)
+quorate_slow_test(judges.etcd_3_7 ${on_debian13} --only-programs tests/conformance/suite/run --newest)
+quorate_slow_test(partial_failures.matrix ${on_debian13} --only-programs tests/partial_failures/run --matrix)
+set_tests_properties(judges.robustness judges.kubernetes judges.etcd_3_7 partial_failures.matrix PROPERTIES RUN_SERIAL TRUE)
 
 foreach(kind thread address)
   quorate_slow_test(sanitizers.${kind}.server tests/sanitizers/run ${kind} --group server --chaos 2)
@@ -48,7 +63,6 @@ quorate_slow_test(full.requests $<TARGET_FILE:requests_test> --gtest_filter=Requ
 quorate_slow_test(full.command_lines $<TARGET_FILE:ctl_differential_test>)
 quorate_slow_test(full.starts $<TARGET_FILE:quorate-starts> --starts 200 --jobs 8)
 quorate_slow_test(full.certificates python3 -B tests/conformance/certificates/compare.py --bin ${PROJECT_BINARY_DIR}/bin)
-quorate_slow_test(full.chaos tests/chaos/run --minutes 2 --round-seconds 60 --members 0 --faults 13)
 
 quorate_slow_test(tidy.lint_all tests/tidy/lint.py --build ${PROJECT_BINARY_DIR} --since f95134ee --added)
 quorate_slow_test(tidy.thread_safety tests/tidy/thread-safety.sh)
@@ -72,7 +86,6 @@ quorate_slow_test(seeds.starts $<TARGET_FILE:quorate-starts> --starts 2000 --job
 quorate_slow_test(chaos.long tests/chaos/run --minutes 20 --members 0)
 quorate_slow_test(chaos.delays tests/chaos/run --delays --minutes 20 --pause-ms 50)
 quorate_slow_test(chaos.kill_all tests/chaos/run --kill-all 200)
-quorate_slow_test(storage_faults.all python3 -B tests/storage_faults/sweep.py)
 
 quorate_slow_test(partial_failures.all tests/partial_failures/run)
 quorate_slow_test(partial_failures.five_with_tls tests/partial_failures/run --members 5 --tls --round-trip 10ms)

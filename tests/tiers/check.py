@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 from catalog import read_parts, select_tier
-from passes import SCOPES
+from inputs import SCOPES
 
 
 def list_tests(*arguments: str) -> set[str]:

@@ -54,12 +54,14 @@ class Report:
         self.skips_fail = skips_fail
         self.results: list[Result] = []
         self.failures: dict[str, str] = {}
+        self.replays: dict[str, str] = {}
         self.progress_at = time.monotonic()
 
     def add(self, result: Result) -> None:
         self.results.append(result)
         if result.failed:
             self.fail(result.name, result.status)
+            self.replays[result.name] = make_replay(result.name)  # the next slow part may have another seed
         elif self.skips_fail and result.find_skips():
             self.fail(result.name, "a skip is a failure in this run")
         if CLEAR_LINE or time.monotonic() - self.progress_at >= 30:
@@ -79,7 +81,7 @@ class Report:
         for result in self.results:
             if result.failed:
                 print_list(f"{result.name} ({result.status}):",
-                           [*make_excerpt(result.output), f"replay: {make_replay(result.name)}"])
+                           [*make_excerpt(result.output), f"replay: {self.replays[result.name]}"])
         print_list("The following tests did not run:", [skip for result in self.results for skip in result.find_skips()])
         print_list("The following tests FAILED:", [f"{name} ({reason})" for name, reason in self.failures.items()])
         say(note)

@@ -10,21 +10,26 @@ import tempfile
 import time
 import unittest
 
+from inputs import find_release_build
+
 HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = """
 cmake_minimum_required(VERSION 3.25)
 project(sample NONE)
 enable_testing()
+set(arguments_e2e.code code)
+set(arguments_e2e.docs docs)
+set(arguments_judge tests/release/debian13.sh bin/driver tests/judge/run)
 function(sample name)
   add_test(NAME ${name} COMMAND sh -c "echo ${name} >>build/ran; touch build/${name}; . build/${name}"
-    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    sh ${arguments_${name}} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS "${ARGN}" SKIP_RETURN_CODE 77 FAIL_REGULAR_EXPRESSION "0 tests ran")
 endfunction()
 sample(unit unit)
 sample(model sim default)
 sample(seeds sim)
 sample(lint lint)
-foreach(name server.a.one e2e.code e2e.docs optional)
+foreach(name server.a.one e2e.code e2e.docs optional judge)
   sample(${name} slow)
 endforeach()
 sample(setup e2e)
@@ -34,8 +39,16 @@ set_tests_properties(e2e.code e2e.docs PROPERTIES FIXTURES_REQUIRED stage)
 PARTS = """
 server.a.one  3  gate  server  1  runs alone
 e2e.code      4  gate  code    2  shares the stage
-e2e.docs      5  gate  all     2  reads the docs
+e2e.docs      5  gate  code    2  runs a page
 optional      9  -     code    1  is not in the gate
+"""
+JUDGE = "judge 2 gate programs 1 tests the release's programs"
+# The compiler ignores comments.
+BUILD_RELEASE = f"""#!/bin/sh
+touch build/compile; . build/compile
+mkdir -p {find_release_build()}/bin
+for program; do grep -v // server/a.cc >{find_release_build()}/$program; done
+[ ! -e tests/check/driver.cc ] || cat tests/check/driver.cc >>{find_release_build()}/bin/driver
 """
 GATE = ["e2e.code", "e2e.docs", "server.a.one", "setup"]
 GTEST_SKIP = "printf '[ RUN      ] Suite.Case\\na.cc:3: Skipped\\nskipped: needs root\\n[  SKIPPED ] Suite.Case\\n'"
@@ -50,18 +63,27 @@ class RunnerTest(unittest.TestCase):
         self.write("tests/tiers/slow.txt", PARTS)
         self.write("tests/tiers/prepare.sh", "#!/bin/sh\ntouch build/prepare; . build/prepare")
         self.write("server/a.cc", "old\n")
+        self.write("tests/e2e/cases/docs.sh", "follow backup/page  # docs/other.md explains it")
+        self.write("docs/backup/page.md", "old")
         subprocess.run(["cmake", "-S", ".", "-B", "build/release"], cwd=self.root, check=True, capture_output=True)
         self.pods, self.output = "containers", ""
-        self.variables = {"PATH": os.environ["PATH"]}
+        self.variables = {"PATH": os.environ["PATH"], "QUORATE_SEED_BASE": "42"}
 
     def write(self, name: str, text: str) -> None:
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
+    def use_only_the_judge(self) -> None:
+        self.write("tests/tiers/slow.txt", JUDGE)
+        self.write("tests/judge/run", '#!/bin/sh\n. "$ROOT/deploy/lib/output.sh"')
+        self.write("deploy/lib/output.sh", 'die "try deploy/quickstart.sh"')
+        self.write("tests/release/debian13.sh", BUILD_RELEASE)
+        (self.root / "tests/release/debian13.sh").chmod(0o755)
+
     def start(self, arguments: str) -> subprocess.Popen[str]:
         self.write("build/ran", "")
         return subprocess.Popen([sys.executable, "tests/tiers/runner.py", *arguments.split()], cwd=self.root, text=True,
-                                env=self.variables | {"QUORATE_PODS": self.pods, "QUORATE_SEED_BASE": "42"},
+                                env=self.variables | {"QUORATE_PODS": self.pods},
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def expect(self, arguments: str, status: int, ran: list[str]) -> None:
@@ -140,7 +162,11 @@ class RunnerTest(unittest.TestCase):
         self.write("gate.log", "not a source")
         self.write("server/a.cc", "old\n")
         self.expect("slow release", 0, [])
-        self.write("docs/page.md", "new")
+        self.write("docs/other.md", "new")
+        self.expect("slow release", 0, [])
+        self.write("docs/backup/page.md", "new")
+        self.expect("slow release --list", 0, [])
+        self.assertRegex(self.output, r"e2e.docs .* outdated .*\(docs/backup/page.md\)")
         self.expect("slow release", 0, ["e2e.docs", "setup"])
         self.write("operator/b.cc", "new")
         self.expect("slow release", 0, ["e2e.code", "e2e.docs", "setup"])
@@ -152,8 +178,73 @@ class RunnerTest(unittest.TestCase):
         self.write("tests/sanitizers/tsan.supp", "new")
         self.write("tests/e2e/cases/code.sh", "new")
         self.expect("slow release", 0, ["e2e.code", "setup"])
-        self.write("tests/e2e/cases/mission.sh", "new")
+        self.write("tests/e2e/lib.sh", "new")
         self.expect("slow release", 0, ["e2e.code", "e2e.docs", "setup"])
+
+    def test_another_build_option_or_command_invalidates_a_pass(self) -> None:
+        self.expect("slow release", 0, GATE)
+        self.write("build/prepare", "cmake build/release")
+        self.expect("slow release", 0, [])
+        self.write("build/prepare", "cmake build/release -DCMAKE_CXX_FLAGS=-O0")
+        self.expect("slow release", 0, GATE)
+        self.write("build/prepare", "sed -i 's/\"docs\"/\"docs\" \"--quick\"/' build/release/CTestTestfile.cmake")
+        self.expect("slow release", 0, ["e2e.docs", "setup"])
+
+    def test_a_part_that_tests_programs_depends_on_their_hashes_and_its_own_files(self) -> None:
+        self.use_only_the_judge()
+        self.expect("slow release", 0, ["judge"])
+        for path in ("deploy/quickstart.sh", "tests/docs/check.sh", "tests/judge/README.md", "operator/b.cc"):
+            self.write(path, "new")
+        self.write("server/a.cc", "old\n// a comment\n")
+        self.expect("slow release", 0, [])
+        for path in ("server/a.cc", "tests/check/driver.cc", "tests/judge/known-failures.txt", "deploy/lib/output.sh"):
+            self.write(path, "new\n")
+            self.expect("slow release", 0, ["judge"])
+
+    def test_programs_that_are_missing_or_replaced_get_no_pass(self) -> None:
+        self.use_only_the_judge()
+        self.write("build/compile", "exit 77")
+        self.expect("slow release", 1, ["judge"])
+        self.assertIn("was not built", self.output)
+        self.write("build/compile", "")
+        self.write("build/judge", f"echo new >{find_release_build()}/bin/quorate-server")
+        self.expect("slow release", 1, ["judge"])
+        self.write("build/judge", "")
+        self.expect("slow release", 0, ["judge"])
+        self.write("build/compile", "exit 1")
+        self.expect("slow release", 1, [])
+
+    def test_a_failed_seed_stays_until_it_passes(self) -> None:
+        self.write("build/e2e.code", '[ "$QUORATE_SEED_BASE" != 42 ]')
+        self.expect("slow release", 1, GATE)
+        self.variables["QUORATE_SEED_BASE"] = "43"  # the next commit
+        self.write("server/a.cc", "new\n")
+        self.write("build/e2e.docs", '[ "$QUORATE_SEED_BASE" = 43 ]')
+        self.expect("slow release", 1, sorted([*GATE, "setup"]))
+        self.assertRegex(self.output, r"(?s)replay: QUORATE_SEED_BASE=42 .*1 tests failed out of 3")
+        self.expect("slow e2e.code", 1, ["e2e.code", "setup"])
+        self.write("build/e2e.code", "exit 77")
+        self.expect("slow e2e.code", 0, ["e2e.code", "setup"])
+        self.expect("slow release --list", 0, [])
+        self.assertRegex(self.output, r"e2e.code .* failed .*\(seed 42\)")
+        self.write("build/e2e.code", '[ "$QUORATE_SEED_BASE" = 42 ]')
+        self.expect("slow release", 0, ["e2e.code", "setup"])
+        self.expect("slow e2e.code", 1, ["e2e.code", "setup"])  # with the new seed
+
+    def test_the_evidence_of_a_failure_outlives_the_next_pass(self) -> None:
+        self.use_only_the_judge()
+        logs = f"{find_release_build()}/suite"
+        self.write(f"{logs}/earlier.log", "of another test")
+        os.utime(self.root / logs / "earlier.log", (0, 0))
+        self.write("build/judge", f"echo lost a write >{logs}/member.log; echo not linearizable; exit 1")
+        self.expect("slow release", 1, ["judge"])
+        self.write("build/judge", f"echo fine >{logs}/member.log")
+        self.expect("slow release", 0, ["judge"])
+        [evidence] = (self.root / "build/release/slow/evidence").iterdir()
+        self.assertIn(evidence.name, self.output)
+        kept = {path.name: path.read_text() for path in evidence.rglob("*.log")}
+        self.assertRegex(kept.pop("output.log"), r"not linearizable\n.*QUORATE_SEED_BASE=42")
+        self.assertEqual(kept, {"member.log": "lost a write\n"})
 
     def test_a_named_part_runs_again_and_a_failure_revokes_its_pass(self) -> None:
         self.expect("slow release", 0, GATE)
@@ -185,7 +276,8 @@ class RunnerTest(unittest.TestCase):
         self.assertEqual(runner.returncode, 130)
         with (self.root / "build/lock").open() as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)  # returns when the test's processes have exited
-        self.write("build/e2e.docs", "")
+        self.variables["QUORATE_SEED_BASE"] = "43"  # an interruption is no failure of the seed
+        self.write("build/e2e.docs", '[ "$QUORATE_SEED_BASE" = 43 ]')
         self.expect("slow release", 0, ["e2e.docs", "setup"])
 
 
