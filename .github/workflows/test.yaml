@@ -41,6 +41,7 @@ jobs:
         ~/.cache/quorate/parts
         /go/pkg/mod
         build/release/slow/passed
+        build/release/slow/failed
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
         with: {fetch-depth: 0, persist-credentials: false}  # the linter and the upgrade tests need earlier commits
