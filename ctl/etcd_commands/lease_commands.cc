@@ -87,6 +87,11 @@ cli::Exit ReportExpiry(cli::Session& session, LeaseId id) {
   return cli::Exit::Ok();
 }
 
+// These are final only before the first renewal. Later, authentication may just have been enabled.
+bool IsForbidden(const Error& error) {
+  return error.code == Code::kPermissionDenied || error.message == errors::kUserNameEmpty;
+}
+
 // Renews the lease after each third of its time, until the lease is gone or, as in etcdctl, its
 // whole time has passed without a response. Next waits for the pause between renewals.
 cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, LeaseId id) {
@@ -106,9 +111,12 @@ cli::Exit KeepAliveForever(cli::Session& session, etcdclient::Client& client, Le
     if (!stream.ok() && (!renewed || !etcdclient::IsOutage(stream.error()))) {
       return cli::Exit::Failed(stream.error());
     }
-    while (stream.ok() && (*stream)->Write(request).ok()) {
+    while (stream.ok()) {
       etcdserverpb::LeaseKeepAliveResponse response;
-      const auto read = (*stream)->Next(response, pause);
+      const Status sent = (*stream)->Write(request);
+      const auto read = sent.ok() ? (*stream)->Next(response, pause) : sent.error();
+      if (!renewed && !read.ok() && IsForbidden(read.error()))
+        return cli::Exit::Failed(read.error());
       if (!read.ok() || *read != etcdclient::Stream::Read::kMessage) break;
       if (response.ttl() <= 0) return ReportExpiry(session, id);
       renewed = session.clock().Now();

@@ -67,6 +67,17 @@ Result<etcdserverpb::WatchCreateRequest> BuildWatch(const cli::Session& session,
   return request;
 }
 
+// As in etcdctl, a watch requires a leader, so that it does not fall silent on a member that is cut
+// off. The history of a single member can be read without one, as after a loss of the quorum.
+Result<std::unique_ptr<etcdclient::Watch>> StartWatch(
+    const cli::Session& session, etcdclient::Client& client,
+    const etcdserverpb::WatchCreateRequest& request) {
+  const etcdclient::CallOptions options{.require_leader = request.start_revision() == 0 ||
+                                                          client.endpoints().size() > 1};
+  return RepeatUntilAnswered(session,
+                             [&] { return etcdclient::Watch::Start(client, request, options); });
+}
+
 // Runs the command once for each event.
 cli::Exit RunFor(cli::Session& session, const std::vector<std::string>& command,
                  const WatchResponse& response) {
@@ -112,8 +123,7 @@ cli::Exit WatchOne(cli::Session& session, const WatchFlags& flags) {
   if (!request.ok()) return cli::Exit::BadArguments(request.error().message);
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  auto watch =
-      RepeatUntilAnswered(session, [&] { return etcdclient::Watch::Start(**client, *request); });
+  auto watch = StartWatch(session, **client, *request);
   if (!watch.ok()) return cli::Exit::Failed(watch.error());
   while (true) {
     const auto next = (*watch)->Next(std::nullopt);
@@ -156,8 +166,7 @@ class Watchers {
   Status Add(std::vector<std::string> command, const etcdserverpb::WatchCreateRequest& request) {
     auto one = std::make_unique<One>();
     one->command = std::move(command);
-    one->watch = TRY(
-        RepeatUntilAnswered(session_, [&] { return etcdclient::Watch::Start(client_, request); }));
+    one->watch = TRY(StartWatch(session_, client_, request));
     one->thread = std::thread([this, &one = *one] { Follow(one); });
     all_.push_back(std::move(one));
     return {};

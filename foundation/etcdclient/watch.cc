@@ -52,7 +52,7 @@ Result<std::optional<etcdserverpb::WatchResponse>> Watch::Next(
       if (const Status opened = Reopen(); !opened.ok()) {
         if (cancelled_) return Error{Code::kCancelled, "context canceled"};
         const bool temporary = IsOutage(opened.error()) || Broke(opened.error());
-        if (!temporary || options_.require_leader) return opened.error();
+        if (!temporary) return opened.error();
         PauseBeforeRetry();
         if (timeout.has_value()) return std::optional<etcdserverpb::WatchResponse>();
         continue;
@@ -65,10 +65,7 @@ Result<std::optional<etcdserverpb::WatchResponse>> Watch::Next(
     etcdserverpb::WatchResponse response;
     auto read = stream_->Next(response, timeout);
     if (cancelled_) return Error{Code::kCancelled, "context canceled"};
-    if (!read.ok() && !IsFromUnfitMember(read.error()) &&
-        (!Broke(read.error()) || options_.require_leader)) {
-      return std::move(read).error();
-    }
+    if (!read.ok() && !Broke(read.error())) return std::move(read).error();
     if (!read.ok() || *read == Stream::Read::kEnd) {
       const std::lock_guard lock(stream_mutex_);
       stream_ = nullptr;

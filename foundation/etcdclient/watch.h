@@ -42,8 +42,8 @@ class Watch {
 
   // Returns the next response: with events, a progress notice (without events), or the end
   // (canceled). nullopt: none within the timeout, or an attempt to reconnect has failed. Errors:
-  // kCancelled after Cancel(), or a refusal by the server. An outage of any length is no error,
-  // except with CallOptions::require_leader.
+  // kCancelled after Cancel(), or a refusal by the server. An outage of any length is no error.
+  // With CallOptions::require_leader, the watch leaves a member that has no leader.
   // Reconnecting can exceed `timeout`, so it is skipped if `interrupted` returns true.
   Result<std::optional<etcdserverpb::WatchResponse>> Next(
       std::optional<std::chrono::milliseconds> timeout,

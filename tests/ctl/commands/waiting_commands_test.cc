@@ -59,6 +59,35 @@ class WaitingCommandsTest : public testing::Test {
   test::ScratchDirectory scratch_;
 };
 
+// It used to retry forever, without any output.
+TEST_F(WaitingCommandsTest, KeepAliveReportsThatItLacksPermission) {
+  const std::string granted = Ctl({"lease", "grant", "600"}).out;  // lease ID granted with ...
+  const std::string id = granted.substr(6, granted.find(" granted") - 6);
+  for (const std::vector<std::string>& words :
+       {std::vector<std::string>{"put", "key", "value", "--lease", id},
+        {"user", "add", "root:secret"},
+        {"user", "add", "guest:secret"},
+        {"auth", "enable"}}) {
+    ASSERT_EQ(Ctl(words).exit, 0) << words[0];
+  }
+  const auto guest = Begin("guest", ours_, {"--user=guest:secret", "lease", "keep-alive", id});
+  ASSERT_TRUE(AwaitOutput("guest", "etcdserver: permission denied")) << Output("guest");
+  EXPECT_EQ(guest->Wait(), 1);
+}
+
+TEST_F(WaitingCommandsTest, AWatchRequiresALeaderUnlessItReadsOneMembersHistory) {
+  ASSERT_EQ(Ctl({"put", "key", "early"}).exit, 0);
+  ASSERT_EQ(Ctl({"member", "add", "absent", "--peer-urls=http://127.0.0.1:1"}).exit, 0);
+  ASSERT_TRUE(test::WaitFor([&] {
+    return Ctl({"endpoint", "status", "-w", "json"}).out.find("no leader") != std::string::npos;
+  }));
+  const auto live = Begin("live", ours_, {"watch", "key"});
+  EXPECT_TRUE(AwaitOutput("live", "waiting for the cluster: etcdserver: no leader"))
+      << Output("live");
+  const auto history = Begin("history", ours_, {"watch", "key", "--rev=1"});
+  EXPECT_TRUE(AwaitOutput("history", "early")) << Output("history");
+}
+
 TEST_F(WaitingCommandsTest, ALockIsHeldByOneOfOursOrOfEtcds) {
   for (const auto& [first, second] : {std::pair(ours_, theirs_), std::pair(theirs_, ours_)}) {
     const std::string holding = first == ours_ ? "ours holds" : "etcd's holds";

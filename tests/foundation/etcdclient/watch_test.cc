@@ -109,6 +109,14 @@ TEST(WatchTest, AWatchFromNowThatBreaksBeforeAnyEventMissesNothing) {
   EXPECT_EQ(client.starts, (std::vector<std::int64_t>{0, 6}));
 }
 
+TEST(WatchTest, AWatchThatRequiresALeaderResumesToo) {
+  ScriptedClient client;
+  client.streams = {{Created(5)}, {Created(8), Event(6)}};
+  auto watch = Watch::Start(client, {}, {.require_leader = true});
+  ASSERT_TRUE(watch.ok());
+  EXPECT_EQ(NextRevision(**watch), 6);
+}
+
 TEST(WatchTest, PutsFragmentsTogetherAndForgetsThemWhenTheStreamBreaksBetween) {
   WatchResponse part = Event(6, "a");
   part.set_fragment(true);
