@@ -1,5 +1,7 @@
 #include "operator/kube/undeclared_fields.h"
 
+#include <algorithm>
+#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,6 +11,9 @@ namespace quorate::op::kube {
 namespace {
 
 constexpr std::string_view kUndeclared = ": field not declared in schema";
+// Of EtcdCluster and EtcdRestore. The CRDs of 0.4 lack all of them.
+constexpr auto kDispensable = std::to_array<std::string_view>(
+    {"closedRevision", "createdWithLease", "images", "risks", "side"});
 
 // Turns `.status.members[name="a.b"].zone` into status, members, zone.
 std::vector<std::string> FieldNamesOf(std::string_view path) {
@@ -34,6 +39,7 @@ bool RemoveField(Json& value, std::span<const std::string> names) {
   }
   if (!value.contains(names.front())) return false;
   if (names.size() > 1) return RemoveField(value[names.front()], names.subspan(1));
+  if (std::ranges::count(kDispensable, names.front()) == 0) return false;
   value.erase(names.front());
   return true;
 }

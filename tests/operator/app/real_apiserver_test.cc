@@ -175,14 +175,16 @@ TEST_F(RealApiServerTest, AStatusIsWrittenWithoutTheFieldsThatTheCrdLacks) {
   ASSERT_EQ(Apply(kCluster), "");
   Json cluster = kube::MakeObject(resources::kEtcdClusters, {"default", "a"});
   cluster["metadata"]["uid"] = kube::Uid(Get(resources::kEtcdClusters, "a"));
-  cluster["status"] = Json::parse(R"({"phase": "Ready", "later": 1, "latest": 2,
-      "members": [{"name": "a-0", "later": 1}, {"name": "a-1", "later": 1}]})");
+  cluster["status"] = Json::parse(R"({"phase": "Ready", "risks": 1, "images": 2,
+      "members": [{"name": "a-0", "side": 1}, {"name": "a-1", "side": 1}]})");
   const auto written = client_->ApplyStatus(resources::kEtcdClusters, cluster);
   ASSERT_TRUE(written.ok()) << written.error().message;
   const Json stored = Get(resources::kEtcdClusters, "a");
   EXPECT_EQ(kube::Text(stored, "/status/phase"), "Ready");
   EXPECT_EQ(kube::Text(stored, "/status/members/1/name"), "a-1");
-  EXPECT_EQ(stored["status"].dump().find("late"), std::string::npos) << stored["status"];
+  EXPECT_EQ(kube::Find(stored, "/status/members/1/side"), nullptr);
+  cluster["status"]["approvedPlanID"] = "x";
+  EXPECT_FALSE(client_->ApplyStatus(resources::kEtcdClusters, cluster).ok());
 }
 
 TEST_F(RealApiServerTest, TheSeedIsMadeAndEverythingIsSaid) {
