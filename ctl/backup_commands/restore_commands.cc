@@ -52,8 +52,8 @@ Status CheckRootPassword(const BackupRun& run, const backup::offline::RootLogin&
       : password.empty()
           ? "the backup has authentication enabled; put root's password into the cluster's root "
             "Secret, and set spec.auth.enabled and spec.auth.useRootPassword"
-          : "root has another password in the backup than in the cluster's root Secret; change it "
-            "back, with etcdctl user passwd root if the cluster runs, and then in the Secret";
+          : "root has another password in the backup than in the cluster's root Secret; put the "
+            "backup's password there, after etcdctl user passwd root if the cluster has another";
   return Error{Code::kFailedPrecondition, problem, backup_contract::kReasonRootPasswordMismatch};
 }
 

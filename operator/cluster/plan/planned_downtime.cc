@@ -18,6 +18,7 @@ bool ShowsFailure(const View& view, const MemberView& member) {
   if (member.doomed || member.rejection || !FailureEvidence(view, member).empty()) return true;
   const PodFacts* pod = member.pod();
   if (pod == nullptr || member.healthy) return false;
+  if (pod->ready && RefusesCredentials(*member.slot)) return true;
   if (pod->node_silent_since) return true;
   if (pod->terminating) return false;
   if (pod->phase == PodPhase::kPending && !member.starting && !pod->starts_new) return true;

@@ -20,6 +20,7 @@
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/kstatus.h"
 #include "operator/controllers/outcome_record.h"
+#include "operator/controllers/phases.h"
 #include "operator/model/encryption.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
@@ -90,6 +91,21 @@ void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster
   }
 }
 
+// A safety backup that starts after its restore has gone on, or ended, could hold restored data.
+Result<bool> IsTooLate(kube::Reader& reader, const api::EtcdBackup& backup) {
+  const auto made_for = backup.meta.annotations.find(kAnnotationMadeFor);
+  if (made_for == backup.meta.annotations.end() || backup.status.phase != BackupPhase::kPending)
+    return false;
+  for (const auto& object :
+       TRY(reader.List(resources::kEtcdRestores, backup.meta.namespace_name, ""))) {
+    if (kube::Uid(*object) != made_for->second) continue;
+    const auto restore = api::FromJson<api::EtcdRestore>(*object);
+    return restore.ok() &&
+           (IsFinished(*restore) || restore->status.phase == api::RestorePhase::kRestoring);
+  }
+  return true;
+}
+
 }  // namespace
 
 struct BackupController::Sources {
@@ -110,7 +126,12 @@ Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
     return Requeue{kAtOnce};
   }
   if (backup->meta.deleted) return removal_.Finalize(*std::move(backup));
-  return Run(*backup);
+  if (!TRY(IsTooLate(context_.cached, *backup))) return Run(*backup);
+  const Status deleted = context_.live.Delete(
+      resources::kEtcdBackups, ref,
+      {.uid = backup->meta.uid, .resource_version = backup->meta.resource_version});
+  if (!deleted.ok() && !kube::IsNotFound(deleted.error())) return deleted.error();
+  return Requeue{};
 }
 
 Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {

@@ -29,6 +29,9 @@ using backup_plan::JobRunning;
 using backup_plan::JobState;
 using backup_plan::JobSucceeded;
 
+// On the objects that an EtcdRestore creates: its UID.
+inline constexpr const char* kAnnotationMadeFor = "quorate.dev/made-for";
+
 // On an EtcdBackup that is made before a cluster returns to an earlier state: that state, as
 // `quoratectl backup restore` takes it. The backup's manifest keeps it.
 inline constexpr const char* kAnnotationReturnsTo = "quorate.dev/returns-to";

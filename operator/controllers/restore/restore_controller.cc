@@ -43,8 +43,7 @@ namespace resources = kube::resources;
 // For what no watch reports: deadlines, the cluster's revision, and a source that becomes usable.
 constexpr std::chrono::seconds kPollInterval{5};
 
-// On the objects that an EtcdRestore creates: its UID.
-constexpr const char* kAnnotationMadeFor = "quorate.dev/made-for";
+using backup::kAnnotationMadeFor;
 
 bool IsOurs(const api::ObjectMeta& meta, const api::EtcdRestore& restore) {
   const auto found = meta.annotations.find(kAnnotationMadeFor);

@@ -59,6 +59,9 @@ RestoreDecision IssueOrder(const RestoreInput& input) {
       SetPhase(input, RestorePhase::kRestoring, DescribeCluster(input) + " is stopping its members",
                RestoreAction::kIssueOrder);
   decision.status.from_revision = NewestRevision(input);
+  // After a loss of the quorum, the restore goes on without a backup that has not started.
+  if (input.safety && input.safety->status.phase == api::BackupPhase::kPending)
+    decision.status.safety_backup.clear();
   return decision;
 }
 
@@ -291,7 +294,8 @@ bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restor
 }
 
 std::string SafetyBackupName(const api::EtcdRestore& restore) {
-  return restore.meta.name + "-before";
+  const std::string& recorded = restore.status.safety_backup;
+  return recorded.empty() ? restore.meta.name + "-before" : recorded;
 }
 
 }  // namespace quorate::op::controllers::restore

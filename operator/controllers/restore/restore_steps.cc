@@ -1,5 +1,6 @@
 #include "operator/controllers/restore/restore_steps.h"
 
+#include <chrono>
 #include <utility>
 
 #include "backup/contract/contract.h"
@@ -140,7 +141,18 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
     return decision;
   }
   const api::BackupStatus& backup = input.safety->status;
-  if (backup.phase == api::BackupPhase::kCompleted) return std::nullopt;
+  if (backup.phase == api::BackupPhase::kCompleted) {
+    const api::EtcdRestoreStatus& status = input.restore.status;
+    if (status.phase == RestorePhase::kSafetyBackup || status.safety_backup.empty())
+      return std::nullopt;
+    // The restore has waited since, for an approval or a test, while the cluster accepted writes.
+    RestoreDecision again =
+        SetPhase(input, RestorePhase::kSafetyBackup, "EtcdBackup " + name + " is out of date");
+    const auto minute = std::chrono::floor<std::chrono::minutes>(input.now.time_since_epoch());
+    again.status.safety_backup =
+        input.restore.meta.name + "-before-" + std::to_string(minute.count());
+    return again;
+  }
   const bool cannot_start =
       backup.phase == api::BackupPhase::kPending &&
       input.now - input.safety->meta.created.value_or(input.now) >= model::kRestoreFailsAfter;
@@ -154,6 +166,11 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   }
   std::string text = "waiting for the safety backup, EtcdBackup " + name + ", to complete";
   if (!backup.message.empty()) text += ": " + backup.message;
+  if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
+    text +=
+        "; to restore without it, delete this EtcdRestore, and create one with "
+        "safetyBackup.policy: Skip (--skip-safety-backup)";
+  }
   return SetPhase(input, RestorePhase::kSafetyBackup, text);
 }
 

@@ -82,6 +82,28 @@ TEST_F(RootPasswordTest, AMissingSecretIsNoLostQuorumButFailedNodesAre) {
   EXPECT_EQ(Status("phase"), "QuorumLost");
 }
 
+// It used to run after the next restore, and then held the restored data.
+TEST_F(RootPasswordTest, TheSafetyBackupOfADeletedRestoreDoesNotStartLater) {
+  scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
+  scene_.Put(resources::kEtcdBackups, "b",
+             {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}});
+  ASSERT_TRUE(scene_.Until([&] {
+    return kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/phase") == "Completed";
+  }));
+  ChangePasswordInEtcd("new");
+  ASSERT_TRUE(scene_.Until([&] { return Status("phase") == "Unreachable"; }));
+  ASSERT_TRUE(Restore("back", {{"source", {{"backupRef", {{"name", "b"}}}}}}, "SafetyBackup"));
+  scene_.Pass(10);
+  EXPECT_THAT(kube::Text(scene_.Get(resources::kEtcdRestores, "back"), "/status/message"),
+              HasSubstr("--skip-safety-backup"));
+  ASSERT_FALSE(scene_.Get(resources::kEtcdBackups, "back-before").is_null());
+  scene_.api.Delete(resources::kEtcdRestores, {"default", "back"});
+  ChangePasswordInSecret("new");
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); }));
+  scene_.Pass(120);
+  EXPECT_TRUE(scene_.Get(resources::kEtcdBackups, "back-before").is_null());
+}
+
 TEST_F(RootPasswordTest, AnUndoAcrossAPasswordChangeWaitsForTheOldPassword) {
   const std::string old = kube::SecretValue(scene_.Get(resources::kSecrets, "a-root"), "password");
   scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
@@ -93,6 +115,9 @@ TEST_F(RootPasswordTest, AnUndoAcrossAPasswordChangeWaitsForTheOldPassword) {
   ChangePasswordInEtcd("new");
   ChangePasswordInSecret("new");
   ASSERT_TRUE(Restore("undo", {{"undo", true}}, "Restoring")) << scene_.Diagnostics();
+  // It used to say QuorumLost for as long as a planned restart may take.
+  EXPECT_TRUE(scene_.Until([&] { return Status("phase") == "Unreachable"; }, 60))
+      << scene_.Diagnostics();
   ExpectLoginRefusedFor20Minutes();
   ChangePasswordInSecret(old);
   EXPECT_TRUE(scene_.Until([&] { return PhaseOf("undo") == "Completed"; })) << scene_.Diagnostics();

@@ -406,6 +406,23 @@ TEST_F(TestRestoreTest, ASlowSafetyBackupRenewsTheResult) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
+TEST_F(TestRestoreTest, ARestoreThatHasWaitedTakesAnotherSafetyBackup) {
+  input_.restore.spec.safety_backup.policy = api::SafetyBackup::kRequired;
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreateSafetyBackup);
+  BackUp(input_, api::BackupPhase::kCompleted);
+  const api::Labels approved = std::exchange(input_.restore.meta.annotations, {});
+  Step();
+  ASSERT_EQ(phase(), RestorePhase::kAwaitingApproval);
+  input_.restore.meta.annotations = approved;
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+  EXPECT_THAT(restore::SafetyBackupName(input_.restore), testing::StartsWith("back-before-"));
+  input_.safety.reset();
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreateSafetyBackup);
+  BackUp(input_, api::BackupPhase::kCompleted);
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
 TEST_F(TestRestoreTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
   SetApproval("");
   RunTest(kPassed);
