@@ -81,6 +81,19 @@ TEST_F(DrainingTest, AReadWaitsForItsIndexToBeAppliedUnlessItsClientRetries) {
   EXPECT_EQ(member_.node.apply_timeouts, 2) << "a cancelled read is not repeated";
 }
 
+// jetcd tries a read three times, which did not outlast an outage that it survives on etcd.
+TEST_F(DrainingTest, AReadWaitsForTwoRoundsUnlessItsClientRetries) {
+  etcdserverpb::RangeRequest range;
+  range.set_key("a");
+  member_.node.round_timeouts = 1;
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), errors::kTimedOut);
+  client_.clear();
+  member_.node.round_timeouts = 1;
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), "ok");
+  member_.node.round_timeouts = 2;
+  EXPECT_EQ(Call("/etcdserverpb.KV/Range", range), errors::kTimedOut);
+}
+
 TEST_F(DrainingTest, TheGoClientGetsTheErrorAfterWhichItRetriesAWrite) {
   client_["user-agent"] = "app grpc-go/1.82.1";
   Become(UnfitReason::kNoLeader);

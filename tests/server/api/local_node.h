@@ -112,6 +112,10 @@ class LocalNode final : public node::Node, public apply::Waiters {
       --apply_timeouts;
       return Post([read = std::move(read)] { read(errors::TimedOutWaitingForApply()); });
     }
+    if (round_timeouts > 0) {
+      --round_timeouts;
+      return Post([read = std::move(read)] { read(errors::TimedOut()); });
+    }
     const bool leads_on = leader_changes == 0;
     if (!leads_on) --leader_changes;
     Post([read = std::move(read), leads_on] {
@@ -140,6 +144,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   std::function<void()> before_read;  // runs once, before the next read
   int leader_changes = 0;             // this many upcoming reads see a leader change
   int apply_timeouts = 0;  // so many reads get their index, but it is not applied in time
+  int round_timeouts = 0;  // so many reads get no index
 
  private:
   Components components_;
