@@ -25,6 +25,7 @@ from inputs import (
     ON_DEBIAN_13,
     Commands,
     Inputs,
+    find_release_build,
     list_programs,
     read_commands,
 )
@@ -41,10 +42,11 @@ CONTAINERS = os.environ.get("QUORATE_PODS") == "containers"
 TEST_OVERRIDE = re.compile(r"GTEST_|QUORATE_(?!(CACHE|STATE|PODS|PODS_REASON|SEED_BASE)$)")
 
 
-def run_script(command: list[str], accepted: tuple[int, ...] = (0,)) -> None:
+def run_script(command: list[str], accepted: tuple[int, ...] = (0,)) -> int:
     with start_group(command) as script:
         if script.wait() not in accepted:
             sys.exit(1)  # the script has said why
+        return script.returncode
 
 
 def prepare(tier: str, e2e: bool, names: list[str]) -> None:
@@ -122,8 +124,10 @@ class SlowRun:
         prepare("slow", any(map(starts_pods, self.parts)), [part.name for part in self.parts])
         self.commands = read_commands(BUILD)
         commands = [self.commands.get(part.name, []) for part in self.parts if part.scope == "programs"]
-        if programs := sorted({program for command in commands for program in list_programs(command)}):
-            run_script([str(ROOT / ON_DEBIAN_13), *programs], accepted=(0, 77))  # the parts report the skip
+        programs = sorted({program for command in commands for program in list_programs(command)})
+        if programs and run_script([str(ROOT / ON_DEBIAN_13), *programs], accepted=(0, 77)) == 77:
+            for program in programs:  # the parts report the skip, and an earlier build must not keep its passes
+                (ROOT / find_release_build() / program).unlink(missing_ok=True)
 
     def run(self) -> int:
         if not self.is_gate:

@@ -211,6 +211,8 @@ class RunnerTest(unittest.TestCase):
         self.expect("slow release", 1, ["judge"])
         self.write("build/judge", "")
         self.expect("slow release", 0, ["judge"])
+        self.write("build/compile", "exit 77")
+        self.expect("slow release", 1, ["judge"])
         self.write("build/compile", "exit 1")
         self.expect("slow release", 1, [])
 
