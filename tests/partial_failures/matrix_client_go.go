@@ -56,10 +56,11 @@ func startGoClient(m *matrixRun, c *cell) error {
 	c.call = func() {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
-		_, err := client.Put(ctx, "/puts/"+c.name, "value")
-		if err == nil {
-			_, err = client.Get(ctx, pagePrefix, clientv3.WithPrefix())
+		if _, err := client.Put(ctx, "/puts/"+c.name, "value"); err != nil {
+			c.endCall(fmt.Errorf("put: %w", err))
+			return
 		}
+		_, err := client.Get(ctx, pagePrefix, clientv3.WithPrefix())
 		c.endCall(err)
 	}
 	c.longCall = func() {

@@ -1,14 +1,13 @@
 package main
 
 import (
-	"path"
 	"regexp"
 	"slices"
 )
 
 // An exception allows one loss that happens by chance on both servers. docs/internals/client-matrix.md lists each.
 type exception struct {
-	fault, cell string // patterns
+	fault, cell string // regular expressions for the whole name
 	asset       asset
 	evidence    string // a regular expression
 	reason      string
@@ -17,17 +16,22 @@ type exception struct {
 const nodePickedTwice = "the lease ended after (?:[2-9]|[1-9][0-9]+) failed renewals"
 
 var exceptions = []exception{
-	{"cut-one*", "node-all", assetLease, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
-	{"cut-one*", "node-all", assetLock, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
-	{"cut-one*", "*ctl-all", assetCalls, "^put: .*timed out", "the client happened to send it to the member that is cut off"},
+	{"cut-one.*", "node-all", assetLease, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
+	{"cut-one.*", "node-all", assetLock, nodePickedTwice, "the library picked the member that is cut off twice in a row"},
+	{
+		"cut-one.*|stall-30s|stall-compacted|leader-stall", "(etcdctl|quoratectl|go|jetcd)-all", assetCalls,
+		"^put: .*timed out", "the client happened to send it to the member with the fault",
+	},
+}
+
+func matchesWhole(expression, name string) bool {
+	return regexp.MustCompile("^(?:" + expression + ")$").MatchString(name)
 }
 
 // findException excuses nothing if the asset was lost more than once, or in another way.
 func findException(fault, cell string, a asset, evidence []string) (reason string, found bool) {
 	i := slices.IndexFunc(exceptions, func(e exception) bool {
-		faultMatches, _ := path.Match(e.fault, fault)
-		cellMatches, _ := path.Match(e.cell, cell)
-		return faultMatches && cellMatches && e.asset == a && len(evidence) == 1 &&
+		return matchesWhole(e.fault, fault) && matchesWhole(e.cell, cell) && e.asset == a && len(evidence) == 1 &&
 			regexp.MustCompile(e.evidence).MatchString(evidence[0])
 	})
 	if i < 0 {

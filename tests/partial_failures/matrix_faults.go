@@ -28,6 +28,7 @@ type fault struct {
 	secure      bool
 	largeLists  bool // the store has 25 MB, and the clients list 500 kB
 	long        bool // the clients call half as often
+	startsLate  bool // inject begins the long calls
 }
 
 var faults = []fault{
@@ -47,7 +48,7 @@ var faults = []fault{
 	},
 	cutOne,
 	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, relays: true, long: true, hitsAll: true},
-	{name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget},
+	{name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget, startsLate: true},
 	{
 		name:        "slow-reader",
 		description: "another client reads a JSON list of 25 MB at 500 kB/s, for 25 s",
@@ -121,7 +122,13 @@ func cutAll(m *matrixRun) error {
 }
 
 // The downtime is longer than the pause between calls, so at least one call finds no server.
-func restartTarget(m *matrixRun) error { return m.target.Restart(m.ctx, 2*time.Second) }
+// The long calls begin with it: etcd serves its open connections for 7 s after the signal, and Quorate does not.
+func restartTarget(m *matrixRun) error {
+	return m.target.Restart(m.ctx, func() {
+		m.beginLongCalls()
+		sleep(m.ctx, 2*time.Second)
+	})
+}
 
 func readSlowly(m *matrixRun) error {
 	wait := func(*run, *cluster.Member) error { return m.wait(25 * time.Second) }

@@ -246,13 +246,19 @@ func (m *matrixRun) injectFault() error {
 			}
 		}
 	})
-	m.greedy.Go(func() { // between the first two calls
-		sleep(m.greedy.ctx, 1800*time.Millisecond)
-		for _, c := range m.cells {
-			c.beginLongCalls()
-		}
-	})
+	if !m.fault.startsLate {
+		m.greedy.Go(func() { // between the first two calls
+			sleep(m.greedy.ctx, 1800*time.Millisecond)
+			m.beginLongCalls()
+		})
+	}
 	defer m.greedy.stop()
 	defer m.cluster.Heal()
 	return m.fault.inject(m)
+}
+
+func (m *matrixRun) beginLongCalls() {
+	for _, c := range m.cells {
+		c.beginLongCalls()
+	}
 }

@@ -48,6 +48,11 @@ func TestAnExceptionExcusesOnlyTheLossThatItNames(t *testing.T) {
 	if !passes(t, "etcdctl", losses{assetCalls: {timedOut}}, nil, "") {
 		t.Error("one put that timed out is not excused")
 	}
+	for fault, cell := range map[string]string{"stall-6s": "go-all", "stall-30s": "go-balancer"} {
+		if _, found := findException(fault, cell, assetCalls, []string{timedOut}); found {
+			t.Errorf("%s is excused in %s", cell, fault)
+		}
+	}
 	for _, lost := range []losses{
 		{assetCalls: {timedOut, timedOut}},
 		{assetCalls: {"get: exit status 1: Error: etcdserver: request timed out"}},

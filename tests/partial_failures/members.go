@@ -107,7 +107,7 @@ func restartMember(r *run) error {
 		return fmt.Errorf("read before the restart: %w", err)
 	}
 	restarts := r.addGoal("restarts", 0)
-	if err := r.cluster.Members[0].Restart(r.ctx, 0); err != nil {
+	if err := r.cluster.Members[0].Restart(r.ctx, func() {}); err != nil {
 		return err
 	}
 	after, err := r.getPrefix(r.admin, writePrefix)

@@ -28,10 +28,11 @@ public final class Matrix {
   }
 
   private static void call(KV kv) {
-    kv.put(bytes("/puts/" + NAME), bytes("value"))
-        .thenCompose(put -> kv.get(bytes("/page/"), GetOption.builder().isPrefix(true).build()))
+    var put = kv.put(bytes("/puts/" + NAME), bytes("value"));
+    put.thenCompose(response -> kv.get(bytes("/page/"), GetOption.builder().isPrefix(true).build()))
         .orTimeout(Long.parseLong(System.getenv("TIMEOUT")), TimeUnit.SECONDS)
-        .whenComplete((list, error) -> System.out.println(error == null ? "ok" : "failed " + error));
+        .whenComplete((list, error) -> System.out.println(
+            error == null ? "ok" : "failed " + (put.isCompletedExceptionally() ? "put: " : "") + error));
   }
 
   private static void longCall(KV kv) {

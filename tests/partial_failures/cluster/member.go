@@ -95,11 +95,11 @@ func (m *Member) stop(ctx context.Context, signal os.Signal) error {
 }
 
 // Restart stops the member with SIGTERM, and starts it with the same data and limit. It does not wait until it serves.
-func (m *Member) Restart(ctx context.Context, downtime time.Duration) error {
+func (m *Member) Restart(ctx context.Context, whileDown func()) error {
 	if err := m.stop(ctx, syscall.SIGTERM); err != nil {
 		return err
 	}
-	time.Sleep(downtime)
+	whileDown()
 	return m.start()
 }
 
