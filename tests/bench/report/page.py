@@ -1,5 +1,6 @@
 """Writes a group's results into its section of a Markdown page, and its chart next to the page."""
 import pathlib
+import re
 from collections.abc import Sequence
 
 from members import Failed
@@ -20,6 +21,22 @@ def split(page: pathlib.Path, section: str) -> tuple[str, str]:
     return head + begin, rest[rest.index(END):]
 
 
+def contents(page: pathlib.Path, section: str) -> str:
+    head, tail = split(page, section)
+    return page.read_text()[len(head):-len(tail)]
+
+
+def commands(page: pathlib.Path) -> dict[str, str]:
+    """Returns the command that each section shows."""
+    found = {}
+    for section in re.findall(r"<!-- compare: (?!end )(.+?) -->", page.read_text()):
+        command = re.search(r"^tests/bench/compare .*", contents(page, section), re.MULTILINE)
+        if not command:
+            raise Failed(f"the section {section} of {page} shows no command")
+        found[section] = command[0]
+    return found
+
+
 def write_section(page: pathlib.Path, section: str, command: str, facts: dict[str, str],
                   results: Sequence[Result]) -> None:
     head, tail = split(page, section)
@@ -30,5 +47,6 @@ def write_section(page: pathlib.Path, section: str, command: str, facts: dict[st
         lines += [f"![The ratios of the table below as a bar chart]({file.name})", ""]
     lines += ["```sh", command, "```", "",
               f"{facts['runs']}, {facts['date']}, {facts['cpu']}, {facts['memory']}, Linux {facts['kernel']};",
-              f"{facts['etcd']}, Quorate at commit {facts['quorate']}; load of the machine at the start: {facts['load']}.", ""]
+              f"{facts['etcd']}, Quorate {facts['version']} at commit {facts['quorate']};"
+              f" load of the machine at the start: {facts['load']}.", ""]
     page.write_text("\n".join([head, *lines, *tables(results), tail]))

@@ -3,12 +3,14 @@ import collections
 import pathlib
 import tempfile
 import unittest
+from unittest import mock
 from xml.etree import ElementTree
 
 from groups.group import Row
 from members import Failed
 
-from report.page import write_section
+from report import headlines
+from report.page import commands, write_section
 from report.results import summarize
 from report.tables import tables
 
@@ -26,7 +28,7 @@ class PageTest(unittest.TestCase):
         for row, etcd, quorate in rows:
             pair = {"quorate": {row.id: quorate}} | ({} if etcd is None else {"etcd": {row.id: etcd}})
             results.append(summarize(row, [pair]))
-        write_section(self.page, section, "compare", collections.defaultdict(str, quorate="abc123"), results)
+        write_section(self.page, section, "compare", collections.defaultdict(str, version="1.2", quorate="abc123"), results)
         return self.page.read_text()
 
     def test_replaces_only_its_section(self) -> None:
@@ -37,7 +39,7 @@ class PageTest(unittest.TestCase):
         self.assertEqual(self.write((Row("a", "CPU, s"), 6, 2)), text)
 
     def test_names_the_commit(self) -> None:
-        self.assertIn("Quorate at commit abc123", self.write((Row("a", "CPU, s"), 6, 2)))
+        self.assertIn("Quorate 1.2 at commit abc123", self.write((Row("a", "CPU, s"), 6, 2)))
 
     def test_the_kind_of_interval_follows_the_number_of_pairs(self) -> None:
         for count, heading, cell in (1, "etcd / Quorate", "1.00"), (3, "range", "1.00 - 3.00"), (9, "95% interval", ""):
@@ -55,6 +57,24 @@ class PageTest(unittest.TestCase):
                           (Row("e", "slow", time_limit=60, cell=("Pod", "1 GB")), 5, 60))
         self.assertIn("| start | over 120 | 2.00 | - |\n| list | - | 3.00 | - |\n| busy | 1.00 | 2.00 | - |", text)
         self.assertIn("| slow | **5.00 / over 60** |", text)
+
+    def test_finds_the_command_of_each_section(self) -> None:
+        with self.assertRaises(Failed):
+            commands(self.page)
+        write_section(self.page, "mix", "tests/bench/compare --only mix", collections.defaultdict(str), [])
+        self.assertEqual(commands(self.page), {"mix": "tests/bench/compare --only mix"})
+
+    def test_the_readme_gets_the_medians_and_the_lowest_ratio(self) -> None:
+        readme = self.page.with_name("README.md")
+        readme.write_text(PAGE.replace("mix", "headlines"))
+        self.enterContext(mock.patch.object(headlines, "HEADLINES", [("Work", "mix", "CPU, s", "s")]))
+        self.write((Row("a", "CPU, s"), 6, 2))
+        with self.assertRaises(Failed):  # one pair has no range
+            headlines.write(readme, self.page)
+        result = summarize(Row("a", "CPU, s"), [{"etcd": {"a": etcd}, "quorate": {"a": 2}} for etcd in (6, 5, 8)])
+        write_section(self.page, "mix", "compare", collections.defaultdict(str), [result])
+        headlines.write(readme, self.page)
+        self.assertIn("| Work | 6.00 s | 2.00 s | 2.50 |\n", readme.read_text())
 
     def test_refuses_a_page_without_the_section(self) -> None:
         with self.assertRaises(Failed):
