@@ -1,6 +1,7 @@
 #include "server/node/batch_policy.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace quorate::server::node {
 namespace {
@@ -38,20 +39,24 @@ bool BatchPolicy::Gathering(Instant now, LogIndex committed, bool writes, std::s
 }
 
 void BatchPolicy::NoteBatch(Instant now, bool leads, LogIndex committed, LogIndex last) {
+  const bool has_appended = std::exchange(last_, last) < last;
   if (!leads) {
     batch_end_ = LogIndex{};
     return ForgetDistance();
   }
   if (batch_end_.value != 0 && committed >= batch_end_) {
     commit_took_ = now - batch_at_;
-    fastest_commit_ = std::min(fastest_commit_, commit_took_);
-    if (write_took_.count() > 0) fastest_write_ = std::min(fastest_write_, write_took_);
+    if (is_timed_ && write_took_.count() > 0) {
+      fastest_commit_ = std::min(fastest_commit_, commit_took_);
+      fastest_write_ = std::min(fastest_write_, write_took_);
+    }
     batch_end_ = LogIndex{};
     settled_at_ = now;
   }
   if (batch_end_.value == 0 && last > committed) {
     batch_end_ = last;
     batch_at_ = now;
+    is_timed_ = has_appended;
     close_batches_ = now - settled_at_ <= kClosely ? close_batches_ + 1 : 0;
     if (delays_commit_notice_) {
       close_batches_needed_ = std::max(close_batches_needed_ - 1, kCloseBatchesMin);

@@ -54,6 +54,8 @@ class BatchPolicy {
   // how long the last write took that ran alone.
   LogIndex batch_end_;  // its last entry; 0: no batch
   Instant batch_at_;
+  LogIndex last_;          // of the log, in the previous turn
+  bool is_timed_ = false;  // the batch was sent at batch_at_, and not while the previous one ran
   Instant write_at_;
   std::chrono::nanoseconds commit_took_{0};
   std::chrono::nanoseconds write_took_{0};

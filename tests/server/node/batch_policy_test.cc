@@ -83,6 +83,21 @@ TEST_F(BatchPolicyTest, ASlowDiskDoesNotHideTheDistanceOfTheFollowers) {
   EXPECT_FALSE(Gathering());
 }
 
+// Its remaining time was taken for a whole commit, so distant followers counted as close for good.
+TEST_F(BatchPolicyTest, ABatchThatOverlapsThePreviousOneSaysNothingAboutTheDistance) {
+  Batch(/*commit=*/milliseconds(5), /*write=*/milliseconds(2));
+  Append();
+  Pass(milliseconds(3));
+  Append();
+  Pass(milliseconds(2));
+  ++committed_;
+  Note();
+  Pass(milliseconds(3));
+  Commit();
+  Append();
+  EXPECT_FALSE(Gathering());
+}
+
 TEST_F(BatchPolicyTest, LoadDoesNotMakeNearbyFollowersDistant) {
   Batch();
   Batch(/*commit=*/milliseconds(5), /*write=*/milliseconds(2));
