@@ -1,10 +1,14 @@
 """The group distance: latencies with delayed links and syncs. Its client is tests/partial_failures/distance."""
+import contextlib
 import dataclasses
 import fnmatch
 import functools
 import json
+import os
 import shutil
+import subprocess
 from argparse import Namespace
+from collections.abc import Iterator
 
 import members
 
@@ -64,14 +68,26 @@ def build_client() -> str:
     return members.run(members.ROOT / "tests/partial_failures/build", "distance", timeout=3600).decode().strip()
 
 
+@contextlib.contextmanager
+def cpus_awake() -> Iterator[None]:
+    """Runs a loop of the lowest priority on each CPU. A busy host can take milliseconds to wake an idle virtual CPU."""
+    with contextlib.ExitStack() as stack:
+        for cpu in os.sched_getaffinity(0):
+            stack.enter_context(members.killed_at_exit(subprocess.Popen([
+                "setpriv", "--pdeathsig", "KILL", "chrt", "--idle", "0", "taskset", "--cpu-list", str(cpu),
+                "sh", "-c", "while :; do :; done"], text=True)))
+        yield
+
+
 def measure(run: Run) -> Values:
     args, name = run.args, row_of(run.args).id
     seconds = args.seconds or 3 * args.scale
     # In its own mount namespace, a client that is killed leaves no mount behind.
-    answer = json.loads(members.run(
-        "unshare", "--mount", build_client(), "--dir", run.folder, "--round-trip", f"{args.round_trip_ms}ms",
-        "--sync", f"{SYNC_MS}ms", "--duration", f"{seconds:f}s", *args.distance_case.flags.split(),
-        run.binary, *([] if run.is_etcd else args.server_flag), timeout=2 * seconds + 240))
+    command = ["unshare", "--mount", build_client(), "--dir", run.folder, "--round-trip", f"{args.round_trip_ms}ms",
+               "--sync", f"{SYNC_MS}ms", "--duration", f"{seconds:f}s", *args.distance_case.flags.split(),
+               run.binary, *([] if run.is_etcd else args.server_flag)]
+    with cpus_awake():
+        answer = json.loads(members.run(*command, timeout=2 * seconds + 240))
     shutil.rmtree(run.folder)
     members.say(f"{name} {run.side}: p50 {answer['p50Ms']:.2f} ms, p90 {answer['p90Ms']:.2f} ms,"
                 f" {answer['requests']} requests")

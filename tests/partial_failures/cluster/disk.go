@@ -109,9 +109,12 @@ func (d *Disk) remove() (err error) {
 	return errors.Join(err, os.RemoveAll(d.dir), os.RemoveAll(d.backingDir()))
 }
 
+// await blocks its thread. If Go's network poller woke it instead, that thread would go on to block in a read of
+// /dev/fuse, and nothing would poll the relays for up to 10 ms.
 func await(delay *atomic.Int64) {
 	for begin := time.Now(); time.Since(begin) < time.Duration(delay.Load()); {
-		SleepUntil(time.Now().Add(min(time.Duration(delay.Load())-time.Since(begin), 10*time.Millisecond)))
+		pause := syscall.NsecToTimespec(int64(min(time.Duration(delay.Load())-time.Since(begin), 10*time.Millisecond)))
+		_ = syscall.Nanosleep(&pause, nil) // the loop checks the time
 	}
 }
 

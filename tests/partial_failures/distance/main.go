@@ -69,6 +69,9 @@ func run() (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
+	for _, member := range c.Members {
+		member.Disk.DelaySyncs(*syncDelay)
+	}
 	t, err := connect(ctx, c)
 	if err != nil {
 		return fmt.Errorf("connect: %w", err)
@@ -77,9 +80,6 @@ func run() (err error) {
 	send, err := requests[*request](ctx, t)
 	if err != nil {
 		return fmt.Errorf("prepare the %s: %w", *request, err)
-	}
-	for _, member := range c.Members {
-		member.Disk.DelaySyncs(*syncDelay)
 	}
 	return report(ctx, t, send)
 }
