@@ -45,8 +45,8 @@ def write_section(page: pathlib.Path, section: str, command: str, facts: dict[st
         file = page.with_name(f"{page.stem}-{section}.svg")
         file.write_text(svg)
         lines += [f"![The ratios of the table below as a bar chart]({file.name})", ""]
+    quorate = f"Quorate {facts['version']} at commit {facts['quorate']}"
     lines += ["```sh", command, "```", "",
               f"{facts['runs']}, {facts['date']}, {facts['cpu']}, {facts['memory']}, Linux {facts['kernel']};",
-              f"{facts['etcd']}, Quorate {facts['version']} at commit {facts['quorate']};"
-              f" load of the machine at the start: {facts['load']}.", ""]
+              f"{facts['etcd']}, {quorate}; load of the machine at the start: {facts['load']}.", ""]
     page.write_text("\n".join([head, *lines, *tables(results), tail]))
