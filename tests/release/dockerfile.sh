@@ -57,7 +57,7 @@ cp -rL /usr/local/share/ca-certificates authorities
 printf 'FROM %s\nCOPY . /usr/local/share/ca-certificates/\n' "$BASE" >authorities/Dockerfile
 docker build --quiet --tag "$BASE" authorities
 # The gate credits the working tree. This commit has its changes, and alters neither the tree nor the stash.
-git -C "$ROOT" update-index -q --refresh || true  # or a file that was only touched makes the next command fail
+git -C "$ROOT" update-index -q --refresh  # or a file that was only touched makes the next command fail
 commit=$(git -C "$ROOT" stash create)
 git clone --quiet --config core.autocrlf=true "$ROOT" clone
 [ -z "$commit" ] || { git -C clone fetch --quiet origin "$commit" && git -C clone checkout --quiet "$commit"; }
