@@ -22,7 +22,8 @@ def find_row(manual: pathlib.Path, section: str, title: str) -> dict[str, str]:
     for cells in lines[1:]:
         if cells[0] == title and "range" in lines[0]:
             return dict(zip(lines[0], cells, strict=True))
-    raise Failed(f"the table {section} of {manual} lacks the row {title!r} with the range of three to five pairs")
+    raise Failed(f"the table {section} of {manual} lacks the row {title!r} with a range;"
+                 f" run tests/bench/compare --only {section} --pairs 3 --page {manual}")
 
 
 def write(readme: pathlib.Path, manual: pathlib.Path) -> None:

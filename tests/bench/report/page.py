@@ -32,7 +32,7 @@ def commands(page: pathlib.Path) -> dict[str, str]:
     for section in re.findall(r"<!-- compare: (?!end )(.+?) -->", page.read_text()):
         command = re.search(r"^tests/bench/compare .*", contents(page, section), re.MULTILINE)
         if not command:
-            raise Failed(f"the section {section} of {page} shows no command")
+            raise Failed(f"the section {section} of {page} shows no command; add a line with tests/bench/compare")
         found[section] = command[0]
     return found
 
