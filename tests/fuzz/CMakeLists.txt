@@ -49,7 +49,7 @@ quorate_fuzz(http_server USES net fuzz_session http)
 quorate_fuzz(key_index USES mvcc)
 quorate_fuzz(kube_answers USES base io sim LINKS vendor::json vendor::yaml ALSO operator_kube
   SOURCES operator/kube/api_error.cc operator/kube/client.cc operator/kube/kubeconfig.cc operator/kube/object.cc
-    operator/kube/resource.cc operator/kube/secret.cc operator/kube/watch.cc)
+    operator/kube/resource.cc operator/kube/secret.cc operator/kube/undeclared_fields.cc operator/kube/watch.cc)
 quorate_fuzz(kube_facts USES base io proto operator_api operator_plan LINKS vendor::json ALSO operator_kube operator_observe
   SOURCES operator/kube/object.cc operator/kube/resource.cc operator/cluster/observe/facts.cc
     operator/cluster/observe/server_facts.cc)

@@ -74,6 +74,7 @@ quorate_slow_test(seeds.planner QUORATE_WALKS=3000 $<TARGET_FILE:operator_plan_t
 quorate_slow_test(seeds.operator QUORATE_SEEDS=10000 $<TARGET_FILE:operator_scenarios_test> --gtest_filter=*Seeds*)
 quorate_slow_test(seeds.operator_with_servers QUORATE_SEEDS=1000 $<TARGET_FILE:operator_whole_test>)
 quorate_slow_test(seeds.disasters QUORATE_SEEDS=150 $<TARGET_FILE:operator_disasters_test>)
+set_tests_properties(seeds.disasters PROPERTIES COST 2000)  # the longest of its batch starts first
 quorate_slow_test(seeds.backup_histories QUORATE_HISTORIES=10000 $<TARGET_FILE:backup_histories_test>)
 quorate_slow_test(seeds.backup_databases QUORATE_RUNS=1000 $<TARGET_FILE:backup_databases_test>)
 quorate_slow_test(seeds.backup_faults QUORATE_RUNS=5000 $<TARGET_FILE:backup_faults_test>)

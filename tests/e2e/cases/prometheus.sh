@@ -50,6 +50,8 @@ wait_for "Prometheus scrapes three members" 60 has_data "count(up{job=\"etcd/$NS
 ectl c put /tenant/key value >/dev/null
 start_writer c
 follow troubleshoot/backup-alerts -e 's/ orders\b/ c/'
+# quorate_operator_backup_scheduled exists only after a run was due.
+kn patch etcdbackupschedule s --type=merge -p '{"spec": {"schedule": "* * * * *"}}' >/dev/null
 
 has_data_after_a_failed_request() {
   ectl c get key --rev 999999999 || true
