@@ -179,7 +179,7 @@ class Cluster:
         self.created = members
         self.timeout = 60.0  # seconds for a member to become healthy
         self.user: str | None = None  # name:password for etcdctl
-        self.launcher: list[str] = []  # a command prefix that ends by executing the server
+        self.launcher: Callable[[str], list[str]] = lambda name: []  # the command prefix for a member's programs
         folder.mkdir()
 
     def __enter__(self) -> Self:
@@ -226,8 +226,8 @@ class Cluster:
                   "--listen-peer-urls", f"{self.scheme}://{member.peer}", "--initial-cluster-state", state]
         with open(self.folder / f"{member.name}.log", "ab") as log:
             member.log_offset = log.tell()
-            member.process = subprocess.Popen([*self.launcher, self.binary, *map(str, flags)], stdout=log, stderr=log,
-                                              stdin=subprocess.DEVNULL)
+            member.process = subprocess.Popen([*self.launcher(member.name), self.binary, *map(str, flags)],
+                                              stdout=log, stderr=log, stdin=subprocess.DEVNULL)
 
     def start_all(self) -> None:
         for member in self.members:

@@ -11,6 +11,7 @@ from typing import Self
 
 from members import Cluster, disk_bytes
 from members import run as run_program
+from pod.cgroup import memory_limits
 
 from groups.group import Group, Row, Run, Values
 from groups.kube_client import PHASE_SECONDS_MAX, KubeClient
@@ -129,7 +130,7 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
     member.kill()
     shutil.rmtree(c.folder / member.name)
     begin = time.monotonic()
-    run_program(*restore, *c.identity_flags(member), timeout=PHASE_SECONDS_MAX)
+    run_program(*c.launcher(member.name), *restore, *c.identity_flags(member), timeout=PHASE_SECONDS_MAX)
     restored = time.monotonic() - begin
     shutil.rmtree(store)
     started = c.restart(member)
@@ -172,8 +173,11 @@ def steady_mix(run: Run, c: Cluster, client: KubeClient) -> Values:
 
 
 def large(run: Run) -> Values:
-    with large_cluster(run) as c:
-        member = c.members[0]
+    c = large_cluster(run)
+    with contextlib.ExitStack() as cleanup:
+        if run.args.memory:
+            c.launcher = cleanup.enter_context(memory_limits(int(run.args.memory * 2**30)))
+        member = cleanup.enter_context(c).members[0]
         client, seconds = load(run, c)
         out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6,
                "size": c.status()["dbSize"] / 1e6}
@@ -181,7 +185,8 @@ def large(run: Run) -> Values:
         member.kill()
         out["restart"] = c.restart(member)
         client.announce("list, backup and restore")
-        fill_page_cache(c.folder / member.name)
+        if not run.args.memory:  # what this process reads does not count against the member's limit
+            fill_page_cache(c.folder / member.name)
         out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
         with DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
             out |= backup_and_restore(run, c)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from machine_load import MachineLoad
 from members import Answer, Cluster, Failed, TimedOut, bench_end, say
-from pod.cgroup import memory_limit
+from pod.cgroup import memory_limits
 from pod.volume import REQUEST_KIB_MAX, Volume, attach, make_image
 
 from groups.group import Group, Row, Run, Values
@@ -149,7 +149,7 @@ def pod(run: Run) -> Values:
     c, member = client.cluster, client.cluster.members[0]
     with contextlib.ExitStack() as cleanup:
         cleanup.callback(shutil.rmtree, c.folder)
-        c.launcher = cleanup.enter_context(memory_limit(int(size.memory_gib * 2**30)))
+        c.launcher = cleanup.enter_context(memory_limits(int(size.memory_gib * 2**30)))
         volume = cleanup.enter_context(attach(args.slow_file, image, c.folder / "volume"))
         record(probe_volume(volume))
         cleanup.enter_context(volume.mounted(c.folder / member.name))

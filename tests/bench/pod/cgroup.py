@@ -1,7 +1,8 @@
-"""Creates a memory cgroup, v1 or v2, below the cgroup of this process. Its limit includes the page cache."""
+"""Creates memory cgroups, v1 or v2, below the cgroup of this process. A limit includes the page cache."""
 import contextlib
+import functools
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from members import Failed
@@ -40,8 +41,8 @@ def enable_controller(parent: Path, cleanup: contextlib.ExitStack) -> None:
 
 
 @contextlib.contextmanager
-def memory_limit(limit_bytes: int) -> Iterator[list[str]]:
-    """Yields a command prefix that runs a program within the limit, without swap.
+def memory_limits(limit_bytes: int) -> Iterator[Callable[[str], list[str]]]:
+    """Yields a function that returns a command prefix. Each name gets its own cgroup with the limit, without swap.
 
     This process must have no children when it enters or leaves the context.
     """
@@ -49,8 +50,13 @@ def memory_limit(limit_bytes: int) -> Iterator[list[str]]:
     with contextlib.ExitStack() as cleanup:
         if v2:
             enable_controller(parent, cleanup)
-        group = make_child(parent, "member", cleanup)
-        (group / ("memory.max" if v2 else "memory.limit_in_bytes")).write_text(str(limit_bytes))
-        if (swap := group / ("memory.swap.max" if v2 else "memory.swappiness")).exists():
-            swap.write_text("0")
-        yield ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(group / "cgroup.procs")]
+
+        @functools.cache
+        def launcher(name: str) -> list[str]:
+            group = make_child(parent, name, cleanup)
+            (group / ("memory.max" if v2 else "memory.limit_in_bytes")).write_text(str(limit_bytes))
+            if (swap := group / ("memory.swap.max" if v2 else "memory.swappiness")).exists():
+                swap.write_text("0")
+            return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(group / "cgroup.procs")]
+
+        yield launcher

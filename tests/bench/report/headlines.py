@@ -31,5 +31,4 @@ def write(readme: pathlib.Path, manual: pathlib.Path) -> None:
     for name, section, title, unit in HEADLINES:
         row = find_row(manual, section, title)
         table.append([name, f"{row['etcd']} {unit}", f"{row['Quorate']} {unit}", row["range"].split(" - ")[0]])
-    head, tail = page.split(readme, "headlines")
-    readme.write_text("\n".join([head, *markdown(table, aligned=False), tail]))
+    page.replace(readme, "headlines", markdown(table, aligned=False))

@@ -10,6 +10,8 @@ from report.results import Result
 from report.tables import tables
 
 END = "<!-- compare: end -->"
+COMPARE = "tests/bench/compare"
+SLOW_PART = "tests/run.sh --slow"
 
 
 def split(page: pathlib.Path, section: str) -> tuple[str, str]:
@@ -30,23 +32,32 @@ def commands(page: pathlib.Path) -> dict[str, str]:
     """Returns the command that each section shows."""
     found = {}
     for section in re.findall(r"<!-- compare: (?!end )(.+?) -->", page.read_text()):
-        command = re.search(r"^tests/bench/compare .*", contents(page, section), re.MULTILINE)
+        command = re.search(rf"^({COMPARE}|{SLOW_PART}) .*", contents(page, section), re.MULTILINE)
         if not command:
-            raise Failed(f"the section {section} of {page} shows no command; add a line with tests/bench/compare")
+            raise Failed(f"the section {section} of {page} shows no command; add a line with {COMPARE} or {SLOW_PART}")
         found[section] = command[0]
     return found
 
 
+def describe(command: str, facts: dict[str, str]) -> list[str]:
+    """Returns the lines above a table."""
+    etcd = f"{facts['etcd']}, " if facts.get("etcd") else ""
+    quorate = f"Quorate {facts['version']} at commit {facts['quorate']}"
+    return ["```sh", command, "```", "",
+            f"{facts['runs']}, {facts['date']}, {facts['cpu']}, {facts['memory']}, Linux {facts['kernel']};",
+            f"{etcd}{quorate}; load of the machine at the start: {facts['load']}.", ""]
+
+
+def replace(page: pathlib.Path, section: str, lines: Sequence[str]) -> None:
+    head, tail = split(page, section)
+    page.write_text("\n".join([head, *lines, tail]))
+
+
 def write_section(page: pathlib.Path, section: str, command: str, facts: dict[str, str],
                   results: Sequence[Result]) -> None:
-    head, tail = split(page, section)
     lines = []
     if svg := chart(f"Quorate compared with {facts['etcd']}", results):
         file = page.with_name(f"{page.stem}-{section}.svg")
         file.write_text(svg)
         lines += [f"![The ratios of the table below as a bar chart]({file.name})", ""]
-    quorate = f"Quorate {facts['version']} at commit {facts['quorate']}"
-    lines += ["```sh", command, "```", "",
-              f"{facts['runs']}, {facts['date']}, {facts['cpu']}, {facts['memory']}, Linux {facts['kernel']};",
-              f"{facts['etcd']}, {quorate}; load of the machine at the start: {facts['load']}.", ""]
-    page.write_text("\n".join([head, *lines, *tables(results), tail]))
+    replace(page, section, [*lines, *describe(command, facts), *tables(results)])

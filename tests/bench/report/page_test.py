@@ -12,7 +12,7 @@ from members import Failed
 from report import headlines
 from report.page import commands, write_section
 from report.results import summarize
-from report.tables import tables
+from report.tables import find_tables, tables
 
 PAGE = "before\n<!-- compare: mix -->\nold\n<!-- compare: end -->\nafter\n"
 
@@ -64,6 +64,11 @@ class PageTest(unittest.TestCase):
         write_section(self.page, "mix", "tests/bench/compare --only mix", collections.defaultdict(str), [])
         self.assertEqual(commands(self.page), {"mix": "tests/bench/compare --only mix"})
 
+    def test_copies_only_whole_tables_from_a_log(self) -> None:
+        log = "[1s] start\n| a row in progress | 1 |\n[2s] done\n| a | b |\n|---|--:|\n| c | 1 |\npassed\n"
+        self.assertEqual(find_tables(log), ["| a | b |", "|---|--:|", "| c | 1 |", ""])
+        self.assertEqual(find_tables("| a | b |\n|---|--:|\nfailed\n"), [])
+
     def test_the_readme_gets_the_medians_and_the_lowest_ratio(self) -> None:
         readme = self.page.with_name("README.md")
         readme.write_text(PAGE.replace("mix", "headlines"))
@@ -89,7 +94,8 @@ class PageTest(unittest.TestCase):
         self.assertIn("| sort | **1.00 / 3.00** |", text)
 
     def test_one_side_has_no_ratio_and_no_chart(self) -> None:
-        text = self.write((Row("a", "MiB", chart=True), None, 3000))
+        text = self.write((Row("a", "MiB", chart=True), None, 3000), (Row("b", "sort", cell=("CPU", "usual")), None, 2))
+        self.assertIn("| sort | 2.00 |\n", text)
         self.assertIn("| MiB | 3,000 |\n", text)
         self.assertNotIn("behind", text)
         self.assertNotIn(".svg", text)

@@ -1,4 +1,5 @@
 """Lays out results as Markdown tables, which are also printed to the terminal."""
+import re
 from collections.abc import Sequence
 
 from report.results import Estimate, Result, figure, interval_name
@@ -39,14 +40,14 @@ def list_table(results: Sequence[Result], baseline: str) -> Table:
     return [list(line) for line in zip(*columns)]
 
 
-def grid_tables(results: Sequence[Result]) -> dict[str, Table]:
+def grid_tables(results: Sequence[Result], shown: slice) -> dict[str, Table]:
     """Returns tables by caption, for the rows that are cells."""
     cells: dict[str, dict[str, dict[str, str]]] = {}
     headings = {result.row.cell[0]: result.row.heading for result in results if result.row.cell}
     for result in results:
         if result.row.cell:
             caption, column = result.row.cell
-            text = " / ".join(sides(result))
+            text = " / ".join(sides(result)[shown])
             line = cells.setdefault(caption, {}).setdefault(result.row.title, {})
             line[column] = f"**{text}**" if result.behind else text
     return {caption: [[headings[caption], *next(iter(lines.values()))],
@@ -66,6 +67,14 @@ def tables(results: Sequence[Result], aligned: bool = False, baseline: str = ETC
     """Returns lines of Markdown. With `aligned`, the columns line up in a terminal. `baseline` names the other side."""
     listed = [result for result in results if not result.row.cell]
     lines = markdown(list_table(listed, baseline), aligned) if listed else []
-    for caption, table in grid_tables(results).items():
-        lines += [f"{caption} ({baseline} / Quorate; bold where Quorate is behind):", "", *markdown(table, aligned)]
+    has_baseline = any(result.etcd for result in results)
+    legend = f" ({baseline} / Quorate; bold where Quorate is behind)" if has_baseline else ""
+    for caption, table in grid_tables(results, slice(0 if has_baseline else 1, None)).items():
+        lines += [f"{caption}{legend}:", "", *markdown(table, aligned)]
     return lines
+
+
+def find_tables(log: str) -> list[str]:
+    """Returns the lines of the Markdown tables in a program's output, with an empty line after each table."""
+    found = re.findall(r"^\|.*\n\|[-:|]+\n(?:\|.*\n)+", log, re.MULTILINE)
+    return [line for table in found for line in table.split("\n")]

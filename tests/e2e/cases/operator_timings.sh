@@ -1,8 +1,8 @@
 # Measures how long common operations take, and prints the table for the benchmarks page. QUORATE_E2E_ROUNDS is the number
-# of measurements of each (default 5).
+# of measurements of each (default 3).
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
-ROUNDS=${QUORATE_E2E_ROUNDS:-5}
+ROUNDS=${QUORATE_E2E_ROUNDS:-3}
 start_minio
 apply_store store
 
@@ -65,7 +65,7 @@ done
 
 tell "load of the machine: $(cut -d' ' -f1 /proc/loadavg), $(nproc) processors"
 sort -k2 -t $'\t' -s "$LOGS/times.txt" | awk -F '\t' '
-  BEGIN {print "| until | median, s | range, s |\n|---|--:|--:|"}
+  BEGIN {print "| Time until | Median, s | Range, s |\n|---|--:|--:|"}
   function tell(n, i, j, swap) {
     for (i = 1; i <= n; i++) for (j = i; j > 1 && times[j] < times[j - 1]; j--) {swap = times[j]; times[j] = times[j - 1]; times[j - 1] = swap}
     printf "| %s | %.1f | %.1f - %.1f |\n", what, times[int((n + 1) / 2)] / 1000, times[1] / 1000, times[n] / 1000

@@ -8,6 +8,7 @@
 #include <malloc.h>
 
 #include <chrono>
+#include <cmath>
 #include <ctime>
 #include <iostream>
 #include <string>
@@ -319,16 +320,18 @@ class Fleet {
   sim::Prng random_{1};
 };
 
+// Prints a row of the table.
 Cost CostAmong(int clusters) {
   const Cost cost = Fleet(clusters).Measure();
-  std::cout << clusters << " clusters, each: " << cost.idle << " ms of processor time, "
-            << cost.api_calls << " API calls and " << cost.etcd_calls
-            << " calls to etcd in an hour, " << cost.change << " ms for a change\n";
+  std::cout << "| " << clusters << " | " << std::lround(cost.idle) << " | " << cost.api_calls
+            << " | " << cost.etcd_calls << " | " << std::round(cost.change * 10) / 10 << " |\n";
   return cost;
 }
 
 TEST(ManyClustersTest, AnIdleClusterCostsTheSameAmongManyAndIsNeverWritten) {
   const auto many = static_cast<int>(test::EnvNumber("QUORATE_CLUSTERS", 200));
+  std::cout << "| Clusters | CPU time per hour, ms | Kubernetes API calls per hour "
+               "| Calls to members per hour | CPU time for a change, ms |\n|--:|--:|--:|--:|--:|\n";
   const Cost alone = CostAmong(many / 10);
   const Cost among = CostAmong(many);
   EXPECT_LT(among.api_calls, 2 * alone.api_calls);
@@ -340,7 +343,8 @@ TEST(ManyClustersTest, AThousandClustersAndFiveThousandNodesWouldTakeLessThan200
   Fleet fleet(clusters);
   fleet.AddNodes(5 * clusters);
   const double mebibytes = fleet.MeasureMemory();
-  std::cout << clusters << " clusters and " << 5 * clusters << " nodes: " << mebibytes << " MiB\n";
+  std::cout << "| Clusters | Nodes | Heap, MiB |\n|--:|--:|--:|\n| " << clusters << " | "
+            << 5 * clusters << " | " << std::lround(mebibytes) << " |\n";
   EXPECT_LT(mebibytes * 1000 / clusters, 200);
 }
 
