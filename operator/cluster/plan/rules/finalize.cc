@@ -8,6 +8,7 @@
 //
 // Foreground deletion, as Argo CD does it, deletes the slots before this rule runs. Their volumes
 // are then strays of this cluster and are treated the same way.
+#include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/planned_stop.h"
 
@@ -33,6 +34,13 @@ const PodFacts* AnyRunningPod(const View& view) {
   return nullptr;
 }
 
+// A cluster that has no ID yet cannot be backed up. Its PVCs still have data if it has just adopted
+// them, or if a restore is about to replace them.
+bool LacksFinalBackup(const View& view, const VolumeFacts& volume) {
+  return view.spec().deletion.backup_store_ref && view.observed().last_backup.name.empty() &&
+         !IsHandedOver(view) && !volume.cluster_id.empty();
+}
+
 Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
   if (volume.terminating || volume.retained) return std::nullopt;
   if (volume.never_bound) {
@@ -44,12 +52,15 @@ Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
         RetainVolume{volume.name, volume.uid}, volume.member,
         "the re-created EtcdCluster is being deleted before it has adopted this PVC");
   }
-  if (view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain) {
+  const bool retains = view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain;
+  if (retains || LacksFinalBackup(view, volume)) {
     // A restore may not have marked all the PVCs that it replaced.
     const model::LastRestore& last = view.desired().history.last_restore;
     const std::string kept_for = IsPast(last, volume.cluster_id) ? last.restore : "";
-    return kFinalize.Act(RetainVolume{volume.name, volume.uid, kept_for}, volume.member,
-                         "the cluster is being deleted, and storage.reclaim.onDelete is Retain");
+    return kFinalize.Act(
+        RetainVolume{volume.name, volume.uid, kept_for}, volume.member,
+        retains ? "the cluster is being deleted, and storage.reclaim.onDelete is Retain"
+                : "the cluster is being deleted, and no final backup has this data");
   }
   return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
                        "the cluster is being deleted, and storage.reclaim.onDelete is Delete");

@@ -217,6 +217,7 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"};
          observed_.last_backup = {"x-last", api::FromWord<api::BackupPhase>(value), ""};
        }},
+      {"backup-store", [&] { cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"}; }},
       {"comeback",
        [&] { AddRestoreCandidates(value); }},  // names of backups; one with ! is verified
       {"comeback-is",
