@@ -97,7 +97,8 @@ quorate_slow_test(partial_failures.etcd tests/partial_failures/run --server etcd
 quorate_slow_test(fuzz.all tests/fuzz/run --seconds 10)
 quorate_slow_test(fuzz.long tests/fuzz/run --seconds 60)
 
-quorate_slow_test(bench.operator_memory QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test>)
+quorate_slow_test(bench.operator_memory QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test> --gtest_filter=*MiB)
+quorate_slow_test(bench.operator_idle QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test> --gtest_filter=*Idle*)
 quorate_slow_test(bench.long_archive QUORATE_ARCHIVE_SECONDS=86400 $<TARGET_FILE:backup_histories_test>
   --gtest_filter=LongArchiveTest.*)
 quorate_slow_test(bench.large_backup tests/bench/large-backup --gib 2)
