@@ -265,9 +265,9 @@ class Cluster:
         self.wait_healthy(member)
         return time.monotonic() - begin
 
-    def change_members(self, *words: object) -> bytes:
+    def change_members(self, *words: object, seconds_max: float = 30) -> bytes:
         """Retries, because a server refuses a change until all members have been connected for five seconds."""
-        deadline = time.monotonic() + 30
+        deadline = time.monotonic() + seconds_max
         while time.monotonic() < deadline:
             with contextlib.suppress(Failed):
                 return self.ctl("member", *words)
@@ -282,8 +282,11 @@ class Cluster:
         self.members.append(new)
         return new, self.restart(new, "existing")
 
-    def promote(self, learner: Member) -> None:
-        self.change_members("promote", self.id_of(learner))
+    def promote(self, learner: Member) -> float:
+        """Returns the seconds that it took. Quorate first compares the learner's whole database with the others."""
+        begin = time.monotonic()
+        self.change_members("promote", self.id_of(learner), seconds_max=self.timeout)
+        return time.monotonic() - begin
 
     def id_of(self, member: Member) -> str:
         return f"{self.status(member)['header']['member_id']:x}"

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Self
 
-from members import Cluster, disk_bytes
+from members import Cluster, disk_bytes, say
 from members import run as run_program
 from pod.cgroup import memory_limits
 
@@ -92,6 +92,7 @@ def large_rows(args: Namespace) -> list[Row]:
         Row("later_peak", "start, list and backup: peak memory, MiB"),
         *([] if args.no_restore else [Row("restore", "restore, until the member serves, s")]),
         Row("serves", "replacement: the new member serves, s"),
+        Row("votes", "replacement: the new member votes, s"),
         Row("replace_p99", "replacement: write latency, p99, ms", saturated=True),
         Row("replace_max", "replacement: write latency, worst, ms", saturated=True),
         Row("replace_failed", "replacement: failed requests"),
@@ -151,10 +152,11 @@ def replace_follower(c: Cluster, client: KubeClient) -> Values:
     with client.steady(PHASE_SECONDS_MAX, clients=others) as process, disk:
         c.remove(old)
         new, seconds = c.add_learner()
-        c.promote(new)
+        votes = seconds + c.promote(new)
         process.send_signal(signal.SIGINT)
         answer = client.results(process)
-    return {"serves": seconds, "replace_p99": answer["writeP99Us"] / 1e3, "replace_max": answer["writeMaxUs"] / 1e3,
+    return {"serves": seconds, "votes": votes,
+            "replace_p99": answer["writeP99Us"] / 1e3, "replace_max": answer["writeMaxUs"] / 1e3,
             "replace_failed": answer["errors"], "elections": c.status()["raftTerm"] - term,
             "leader_peak": leader.peak_mib(), "new_peak": new.peak_mib(),
             "leader_disk": (disk.bytes - disk.first_bytes) / 1e6}
@@ -190,6 +192,7 @@ def large(run: Run) -> Values:
         out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
         with DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
             out |= backup_and_restore(run, c)
+        say(f"{run.side} so far: " + ", ".join(f"{key} {value:.1f}" for key, value in out.items()))
         out |= replace_follower(c, client)
         client.list_pods(3, "--count-only")  # fails unless each member has every pod
     return out | {"restore_disk_mb": disk.bytes / 1e6}
