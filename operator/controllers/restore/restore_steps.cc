@@ -166,7 +166,9 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   }
   std::string text = "waiting for the safety backup, EtcdBackup " + name + ", to complete";
   if (!backup.message.empty()) text += ": " + backup.message;
-  if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
+  // A restore of keys needs an available cluster itself, and the backup is its only undo.
+  if (input.restore.spec.mode == api::RestoreMode::kInPlace &&
+      !status::IsTrue(input.cluster->status.conditions, "Available")) {
     text +=
         "; to restore without it, delete this EtcdRestore, and create one with "
         "safetyBackup.policy: Skip (--skip-safety-backup)";

@@ -196,6 +196,15 @@ TEST(RestoreDecisionTest, ARequestIdDoesNotApproveAnEditedCopy) {
   EXPECT_EQ(restore::DecideRestore(input).status.phase, RestorePhase::kAwaitingApproval);
 }
 
+TEST(RestoreDecisionTest, OnlyARestoreInPlaceIsAdvisedToSkipItsSafetyBackup) {
+  restore::RestoreInput input = Begin();
+  BackUp(input, api::BackupPhase::kPending);
+  LoseQuorum(input);
+  EXPECT_THAT(restore::DecideSafetyBackup(input).value().status.message, HasSubstr("Skip"));
+  input.restore.spec.mode = api::RestoreMode::kKeys;
+  EXPECT_THAT(restore::DecideSafetyBackup(input).value().status.message, Not(HasSubstr("Skip")));
+}
+
 TEST(RestoreDecisionTest, OneDiscardedRevisionIsSingular) {
   restore::RestoreInput input = Begin();
   input.live_revision = input.source.revision + 1;
