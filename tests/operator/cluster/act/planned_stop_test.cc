@@ -214,6 +214,18 @@ TEST_F(PlannedStopTest, AClusterThatIsCreatedOnHandedOverVolumesStaysStopped) {
   EXPECT_FALSE(cluster_.etcd.closed());
 }
 
+TEST_F(PlannedStopTest, TheBackupOfAHandoverCountsAsTheFinalBackup) {
+  Begin();
+  Patch(Json::parse(R"({"deletion": {"backupStoreRef": {"name": "s"}},
+                        "storage": {"reclaim": {"onDelete": "Delete"}}})"));
+  HandOver();
+  cluster_.api.Delete(resources::kEtcdClusters, ref_);
+  ASSERT_TRUE(Until([&] { return cluster_.api.Peek(resources::kEtcdClusters, ref_).is_null(); }));
+  Pass(5);
+  EXPECT_TRUE(cluster_.api.Peek(resources::kEtcdBackups, {"db", "a-last"}).is_null());
+  EXPECT_THAT(cluster_.api.All(resources::kPersistentVolumeClaims, "db"), testing::IsEmpty());
+}
+
 TEST_F(PlannedStopTest, LeftoverVolumesDoNotWinOverASourceThatHasStopped) {
   Begin();
   RecreateWithSource(/*has_stopped=*/true);
