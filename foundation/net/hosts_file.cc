@@ -6,6 +6,8 @@
 #include <optional>
 #include <sstream>
 
+#include "foundation/base/strings.h"
+
 namespace quorate::net {
 namespace {
 
@@ -17,19 +19,45 @@ std::optional<std::array<unsigned char, sizeof(in6_addr)>> ToIpv6(const std::str
   return bytes;
 }
 
+std::string WithoutFinalDot(const std::string& name) {
+  return name.substr(0, name.find_last_not_of('.') + 1);
+}
+
+struct Entry {
+  std::string address;
+  std::string name;
+};
+
+// Returns one entry for each name on a line that starts with an IP address.
+std::vector<Entry> ReadEntries(std::istream& hosts) {
+  std::vector<Entry> entries;
+  for (std::string line; std::getline(hosts, line);) {
+    std::istringstream words(line.substr(0, line.find('#')));
+    std::string address;
+    if (!(words >> address) || !ToIpv6(address)) continue;
+    for (std::string name; words >> name;) entries.push_back({address, WithoutFinalDot(name)});
+  }
+  return entries;
+}
+
 }  // namespace
 
 std::vector<std::string> NamesInHostsFile(std::istream& hosts, const std::string& address) {
   const auto wanted = ToIpv6(address);
-  if (!wanted) return {};
   std::vector<std::string> names;
-  for (std::string line; std::getline(hosts, line);) {
-    std::istringstream words(line.substr(0, line.find('#')));
-    std::string word;
-    if (!(words >> word) || ToIpv6(word) != wanted) continue;
-    while (words >> word) names.push_back(word.substr(0, word.find_last_not_of('.') + 1));
+  for (const Entry& entry : ReadEntries(hosts)) {
+    if (ToIpv6(entry.address) == wanted) names.push_back(entry.name);
   }
   return names;
+}
+
+std::vector<std::string> AddressesInHostsFile(std::istream& hosts, const std::string& name) {
+  const std::string wanted = strings::ToLower(WithoutFinalDot(name));
+  std::vector<std::string> addresses;
+  for (const Entry& entry : ReadEntries(hosts)) {
+    if (strings::ToLower(entry.name) == wanted) addresses.push_back(entry.address);
+  }
+  return addresses;
 }
 
 }  // namespace quorate::net

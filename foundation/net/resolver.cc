@@ -23,6 +23,7 @@ namespace quorate::net {
 namespace {
 
 constexpr int kThreadsMax = 4;
+constexpr const char* kHostsFile = "/etc/hosts";
 
 std::string Raw(const void* address, std::size_t size) {
   return {static_cast<const char*>(address), size};
@@ -45,11 +46,20 @@ RawAddress ParseLiteral(const std::string& host, std::uint16_t port) {
   return {};
 }
 
+std::vector<RawAddress> ResolveInHostsFile(const std::string& host, std::uint16_t port) {
+  std::ifstream hosts(kHostsFile);
+  std::vector<RawAddress> addresses;
+  for (const std::string& address : AddressesInHostsFile(hosts, host)) {
+    addresses.push_back(ParseLiteral(address, port));
+  }
+  return addresses;
+}
+
 std::vector<std::string> HostNamesOf(const std::string& address) {
   std::array<unsigned char, sizeof(in6_addr)> raw{};
   const bool v4 = inet_pton(AF_INET, address.c_str(), raw.data()) == 1;
   if (!v4 && inet_pton(AF_INET6, address.c_str(), raw.data()) != 1) return {};
-  std::ifstream hosts("/etc/hosts");
+  std::ifstream hosts(kHostsFile);
   if (auto listed = NamesInHostsFile(hosts, address); !listed.empty()) return listed;
   hostent entry{};
   hostent* found = nullptr;
@@ -150,6 +160,7 @@ Result<std::vector<RawAddress>> Resolver::ResolveNow(const std::string& host, st
   addrinfo* found = nullptr;
   const int code = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
   if (code != 0) {
+    if (auto listed = ResolveInHostsFile(host, port); !listed.empty()) return listed;
     const bool unknown = code == EAI_NONAME || code == EAI_NODATA;
     return Error{Code::kNotFound,
                  "lookup " + host + ": " + (unknown ? "no such host" : gai_strerror(code))};

@@ -90,6 +90,7 @@ def reported_chains():
         Chain("an old and a new CA of one name", Spec(no_ids), trust="twin-then-root"),
         Chain("another CA of the same name", trust="twin"),
         Chain("a short wildcard", Spec({"subjectAltName": "DNS:*.etcd"})),
+        Chain("an absolute name that only /etc/hosts knows", Spec({"subjectAltName": f"DNS:{HOST}."})),
         Chain("a constrained CA, and only a common name", Spec({"subjectAltName": None}, name="jane.doe"),
               Spec({"nameConstraints": "critical,permitted;DNS:localhost"})),
         Chain("RSA 1024", Spec(key="rsa1024")),

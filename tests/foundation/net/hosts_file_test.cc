@@ -24,5 +24,20 @@ TEST(HostsFileTest, FindsTheNamesOnEveryLineOfAnAddress) {
   EXPECT_EQ(names_of("10.0.0.2"), Names{});
 }
 
+TEST(HostsFileTest, FindsTheAddressesOfANameWithOrWithoutAFinalDot) {
+  using Addresses = std::vector<std::string>;
+  const auto addresses_of = [](const std::string& name) {
+    std::istringstream hosts(
+        "10.0.0.1 alias a.etcd # b.etcd\n"
+        "not-an-address a.etcd\n"
+        "fd00::1\tA.ETCD.\r\n"
+        "10.0.0.2 a.etcd.example");
+    return AddressesInHostsFile(hosts, name);
+  };
+  EXPECT_EQ(addresses_of("a.etcd."), (Addresses{"10.0.0.1", "fd00::1"}));
+  EXPECT_EQ(addresses_of("A.etcd"), (Addresses{"10.0.0.1", "fd00::1"}));
+  EXPECT_EQ(addresses_of("b.etcd"), Addresses{});
+}
+
 }  // namespace
 }  // namespace quorate::net
