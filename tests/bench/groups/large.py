@@ -12,6 +12,7 @@ from typing import Self
 from members import Cluster, disk_bytes, say
 from members import run as run_program
 from pod.cgroup import memory_limits
+from report.results import format_values
 
 from groups.group import Group, Row, Run, Values
 from groups.kube_client import PHASE_SECONDS_MAX, KubeClient
@@ -192,7 +193,7 @@ def large(run: Run) -> Values:
         out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
         with DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
             out |= backup_and_restore(run, c)
-        say(f"{run.side} so far: " + ", ".join(f"{key} {value:.1f}" for key, value in out.items()))
+        say(f"{run.side} so far: {format_values(out)}")
         out |= replace_follower(c, client)
         client.list_pods(3, "--count-only")  # fails unless each member has every pod
     return out | {"restore_disk_mb": disk.bytes / 1e6}

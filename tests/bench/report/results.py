@@ -3,7 +3,7 @@ import dataclasses
 import math
 import random
 import statistics
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from groups.group import Row, Values
 
@@ -47,6 +47,10 @@ def figure(value: float) -> str:
     if value >= 100 or value == 0:
         return f"{value:,.0f}"
     return f"{value:.1f}" if value >= 10 else f"{value:.2f}"
+
+
+def format_values(values: Mapping[str, object]) -> str:
+    return ", ".join(f"{key} {figure(value) if isinstance(value, float) else value}" for key, value in values.items())
 
 
 def estimate(values: Sequence[float]) -> Estimate | None:
