@@ -2,6 +2,7 @@ package robustness
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -53,6 +54,19 @@ func pauseLeader(ctx context.Context, t *testing.T, cluster *e2e.EtcdProcessClus
 	require.NoError(t, leader.Pause())
 	awaitEntries(ctx, t, follower, snapshotCount)
 	require.NoError(t, leader.Resume())
+}
+
+// pauseFollowers makes several writes of each of the leader's clients time out. They commit afterwards.
+func pauseFollowers(_ context.Context, t *testing.T, cluster *e2e.EtcdProcessCluster) {
+	leader := cluster.WaitLeader(t)
+	followers := slices.Delete(slices.Clone(cluster.Procs), leader, leader+1)
+	for _, follower := range followers {
+		require.NoError(t, follower.Pause())
+	}
+	time.Sleep(4 * traffic.RequestTimeout)
+	for _, follower := range followers {
+		require.NoError(t, follower.Resume())
+	}
 }
 
 // forceSnapshot replaces the framework's BlackholeUntilSnapshot, which may wait forever because its proxy blocks only

@@ -21,6 +21,7 @@ func TestKillOneOfThree(t *testing.T)    { runWorkloads(t, 3, failpoint.KillFail
 func TestKillAll(t *testing.T)           { runWorkloads(t, 3, fault{"KillAll", killAll}) }
 func TestKillLeaderOfFive(t *testing.T)  { runWorkloads(t, 5, fault{"KillLeader", killLeader}) }
 func TestPauseLeader(t *testing.T)       { runWorkloads(t, 3, fault{"PauseLeader", pauseLeader}) }
+func TestPauseFollowers(t *testing.T)    { runWorkloads(t, 3, fault{"PauseFollowers", pauseFollowers}) }
 func TestCatchUpBySnapshot(t *testing.T) { runWorkloads(t, 3, fault{"Snapshot", forceSnapshot}) }
 func TestReplaceMember(t *testing.T)     { runWorkloads(t, 3, failpoint.MemberReplace) }
 func TestBlackhole(t *testing.T)         { runWorkloads(t, 3, failpoint.BlackholePeerNetwork) }

@@ -133,7 +133,8 @@ func (s *scenario) validate(history []report.ClientReport) {
 	persisted, err := report.PersistedRequestsCluster(s.log, s.cluster)
 	require.NoError(s.t, err)
 	config := validate.Config{ExpectRevisionUnique: s.workload.ExpectUniqueRevision()}
-	results := validate.ValidateAndReturnVisualize(s.log, config, history, persisted, validationTimeout)
+	resolved := resolveOutcomes(history, persisted)
+	results := validate.ValidateAndReturnVisualize(s.log, config, resolved, persisted, validationTimeout)
 	for check, result := range map[string]validate.Result{
 		"assumptions":        results.Assumptions,
 		"linearizability":    results.Linearization.Result,
