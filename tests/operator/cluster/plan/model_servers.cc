@@ -56,6 +56,8 @@ void Model::Start(MemberState& member) {
     pod.initial_cluster = 0;
     return;
   }
+  // Restored data already has a cluster ID, and it is a new one.
+  if (volume.filled && pod.expects != 0) return fail(12);
   if (std::exchange(volume.filled, false) ||
       pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) {
     Form(member);

@@ -42,6 +42,35 @@ TEST(ExploreTest, ARestoreIsCarriedOutOnceAndOnlyIfItWasApproved) {
   EXPECT_EQ(Violations(world), "");
 }
 
+// Returns the next step of this type, without taking it.
+template <typename Wanted>
+Step OperateUntil(World& world) {
+  for (int i = 0; i < 50; ++i) {
+    const Plan plan = PlanFor(world);
+    if (plan.step() && std::holds_alternative<Wanted>(*plan.step())) return *plan.step();
+    Operate(world, 1);
+  }
+  ADD_FAILURE() << Wanted::kName << " was never planned:\n" << world.Describe();
+  return Wanted();
+}
+
+// A second operator creates the first member of a restore again, just after that restore was
+// undone.
+TEST(ExploreTest, ALateFirstMemberOfAnUndoneRestoreFormsNoCluster) {
+  World world(1);
+  ASSERT_TRUE(Converge(world));
+  const std::vector<std::string> before = world.names;
+  world.RestoreInPlace();
+  const Step late = OperateUntil<CreateSlot>(world);
+  OperateUntil<RecordRestore>(world);
+  ASSERT_TRUE(world.UndoRestore());
+  OperateUntil<AdoptVolume>(world);
+  ASSERT_TRUE(world.Do(late, /*fresh=*/false));
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+  EXPECT_EQ(world.names, before);
+  EXPECT_EQ(Violations(world), "");
+}
+
 // Nothing is stopped for a backup that does not exist.
 TEST(ExploreTest, ARestoreWithoutItsBackupWaitsAndTheClusterServes) {
   World world(3);
