@@ -23,6 +23,12 @@ std::string WithoutFinalDot(const std::string& name) {
   return name.substr(0, name.find_last_not_of('.') + 1);
 }
 
+// "a.b" and "a.b." are the same name, but "a" and "a." are not.
+std::string LookupKey(const std::string& name) {
+  const bool needs_dot = name.find('.') != std::string::npos && !name.ends_with('.');
+  return strings::ToLower(name) + (needs_dot ? "." : "");
+}
+
 struct Entry {
   std::string address;
   std::string name;
@@ -35,7 +41,7 @@ std::vector<Entry> ReadEntries(std::istream& hosts) {
     std::istringstream words(line.substr(0, line.find('#')));
     std::string address;
     if (!(words >> address) || !ToIpv6(address)) continue;
-    for (std::string name; words >> name;) entries.push_back({address, WithoutFinalDot(name)});
+    for (std::string name; words >> name;) entries.push_back({address, name});
   }
   return entries;
 }
@@ -46,16 +52,16 @@ std::vector<std::string> NamesInHostsFile(std::istream& hosts, const std::string
   const auto wanted = ToIpv6(address);
   std::vector<std::string> names;
   for (const Entry& entry : ReadEntries(hosts)) {
-    if (ToIpv6(entry.address) == wanted) names.push_back(entry.name);
+    if (ToIpv6(entry.address) == wanted) names.push_back(WithoutFinalDot(entry.name));
   }
   return names;
 }
 
 std::vector<std::string> AddressesInHostsFile(std::istream& hosts, const std::string& name) {
-  const std::string wanted = strings::ToLower(WithoutFinalDot(name));
+  const std::string wanted = LookupKey(name);
   std::vector<std::string> addresses;
   for (const Entry& entry : ReadEntries(hosts)) {
-    if (strings::ToLower(entry.name) == wanted) addresses.push_back(entry.address);
+    if (LookupKey(entry.name) == wanted) addresses.push_back(entry.address);
   }
   return addresses;
 }

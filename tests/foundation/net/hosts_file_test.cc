@@ -37,6 +37,9 @@ TEST(HostsFileTest, FindsTheAddressesOfANameWithOrWithoutAFinalDot) {
   EXPECT_EQ(addresses_of("a.etcd."), (Addresses{"10.0.0.1", "fd00::1"}));
   EXPECT_EQ(addresses_of("A.etcd"), (Addresses{"10.0.0.1", "fd00::1"}));
   EXPECT_EQ(addresses_of("b.etcd"), Addresses{});
+  EXPECT_EQ(addresses_of("alias"), Addresses{"10.0.0.1"});
+  EXPECT_EQ(addresses_of("alias."), Addresses{});
+  EXPECT_EQ(addresses_of("a.etcd.."), Addresses{});
 }
 
 }  // namespace
