@@ -56,8 +56,11 @@ void Model::Start(MemberState& member) {
     pod.initial_cluster = 0;
     return;
   }
-  // Restored data already has a cluster ID, and it is a new one.
-  if (volume.filled && pod.expects != 0) return fail(12);
+  // Restored data has a cluster ID that depends on its restore. After an undo, that is not the
+  // expected one. A repetition of the same restore could match it, so Form must see that case.
+  const model::LastRestore& forms = symbols_.LastRestoreOf(pod.forms);
+  const bool is_undo = !forms.restore.empty() && !forms.source;
+  if (volume.filled && pod.expects != 0 && is_undo) return fail(12);
   if (std::exchange(volume.filled, false) ||
       pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) {
     Form(member);
