@@ -138,7 +138,7 @@ Status CompleteMember(io::Disk& disk, const RestoreOptions& options, const Plan&
   const std::string log = apart ? restored.wal_directory + kUnfinished : building + "/wal";
   TRY(io::RemoveTree(disk, log));
   TRY(WriteLog(disk, log, plan));
-  if (options.before_completion) TRY(options.before_completion());
+  if (options.before_completion) TRY(options.before_completion(restored));
   if (apart) {
     TRY(disk.Rename(log, restored.wal_directory));
     TRY(disk.SyncDirectory(io::ParentOf(restored.wal_directory)));

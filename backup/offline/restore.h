@@ -31,13 +31,16 @@
 
 namespace quorate::backup::offline {
 
-// A file with this name may exist in the data directory.
+// These may exist in the data directory.
 using server::snapshot::kFetchedSnapshotName;
+using server::snapshot::kRestoringMemberName;
 
 enum class DatabaseFormat : std::uint8_t {
   kEtcd,     // member/snap/db, which etcd opens and quorate-server imports
   kQuorate,  // member/store; needs the real disk
 };
+
+struct Restored;
 
 struct RestoreOptions {
   std::string name = "default";
@@ -61,7 +64,7 @@ struct RestoreOptions {
   AccountNames dropped_accounts{};       // left out; the other users lose these roles
   DatabaseFormat format = DatabaseFormat::kEtcd;
   // Is called when only the renaming is left. After an error, there is no member.
-  std::function<Status()> before_completion{};
+  std::function<Status(const Restored&)> before_completion{};
 };
 
 struct Restored {

@@ -126,7 +126,8 @@ Result<Source> FindHandoverSource(BackupRun& run, cli::Session& session, const F
   auto taken = TRY(backup::restore::AwaitHandover(*found.store, request, options));
   if (!taken.needs_receipt) return std::move(taken.source);
   const auto records = TRY(HandoverRecords::Open(*found.store, name, request.handover));
-  restore.before_completion = [&session, records, folder]() -> Status {
+  restore.before_completion = [&session, records,
+                               folder](const backup::offline::Restored&) -> Status {
     if (session.Interrupted()) {
       return Error{Code::kCancelled, "interrupted before taking " + records.Describe(),
                    backup_contract::kReasonSnapshotInterrupted};

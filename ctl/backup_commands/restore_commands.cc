@@ -12,6 +12,7 @@
 #include "backup/restore/restore.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/closing_commands.h"
+#include "ctl/backup_commands/kept_report.h"
 #include "ctl/backup_commands/restore_receipt.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/backup_commands/second_store.h"
@@ -207,6 +208,21 @@ Result<backup::offline::DatabaseFormat> ReadDatabaseFormat(const BackupRun& run,
   return backup::failure::BadArguments(origin + " must be etcd or quorate, not \"" + name + "\"");
 }
 
+std::string RestoreReport(const Source& source, const backup::offline::Restored& restored,
+                          const ReportFields& about_source) {
+  backup::snapshot::Manifest manifest = source.Restored();
+  if (source.entry.plain) manifest.revision = restored.revision;
+  // A snapshot may have more revisions than its manifest says, and its last ones may have no row.
+  const std::int64_t branch = std::max(manifest.revision, restored.revision);
+  ReportFields more = {{backup_contract::kBranchRevisionField, std::to_string(branch)},
+                       {backup_contract::kStartRevisionField,
+                        std::to_string(std::max(branch, restored.revision_bumped))},
+                       {"newClusterId", ToHex(restored.cluster.value)},
+                       {"newMemberId", ToHex(restored.self.value)}};
+  more.insert(more.end(), about_source.begin(), about_source.end());
+  return backup::snapshot::SuccessReport(source.entry.location, manifest, more);
+}
+
 cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
                         const RestoreTargetFlags& target) {
   BackupRun run(session, flags);
@@ -224,8 +240,10 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
     const auto kept = backup::restore::Restore(**store, {}, session.disk(), options,
                                                /*keep_existing=*/true, {});
     if (!kept.ok()) return run.Failed(kept.error());
+    const auto report = RepeatReport(session.disk(), options.data_directory);
+    if (!report.ok()) return run.Failed(report.error());
     session.out() << options.data_directory << " already holds a member: left unchanged\n";
-    return run.Done(backup::snapshot::SuccessReport("", {}, {{"skipped", "true"}}));
+    return run.Done(*report);
   }
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
@@ -239,6 +257,20 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const Status added = AddOptionsFromStore(run, session, store, *source, *cluster, options);
   if (!added.ok()) return run.Failed(added.error());
   options.later = source->later.get();
+  // The source knows its restore point only after the archive has been replayed.
+  const auto make_report = [&](const backup::offline::Restored& restored) {
+    // Other data under the name of a move's target is that of trial copies and earlier moves.
+    ReportFields more = is_move ? ReportFields() : NewerDataFields(run, *cluster, *source);
+    if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
+    return RestoreReport(*source, restored, more);
+  };
+  if (flags.skip_existing) {
+    options.before_completion = [&, take_handover = options.before_completion](
+                                    const backup::offline::Restored& restored) -> Status {
+      TRY(KeepReport(session.disk(), restored.data_directory, make_report(restored)));
+      return take_handover ? take_handover(restored) : Status();
+    };
+  }
   const auto result = [&] {
     cli::ProgressLine progress(session, "Restoring");
     return backup::restore::Restore(store, source->entry, session.disk(), options,
@@ -247,24 +279,9 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   if (!result.ok()) return run.Failed(result.error());
   for (const std::string& bucket : result->restored.ignored_buckets)
     session.err() << "Warning: skipped the unknown bucket " << bucket << "\n";
-  const std::string& location = source->entry.location;
   session.out() << "Restored " << source->Describe() << ": " << cli::Describe(result->restored)
                 << "\n";
-  backup::snapshot::Manifest manifest = source->Restored();
-  if (source->entry.plain) manifest.revision = result->restored.revision;
-  // A snapshot may have more revisions than its manifest says, and its last ones may have no row.
-  const std::int64_t branch = std::max(manifest.revision, result->restored.revision);
-  ReportFields more = {{backup_contract::kBranchRevisionField, std::to_string(branch)},
-                       {backup_contract::kStartRevisionField,
-                        std::to_string(std::max(branch, result->restored.revision_bumped))},
-                       {"newClusterId", ToHex(result->restored.cluster.value)},
-                       {"newMemberId", ToHex(result->restored.self.value)}};
-  // Other data under the name of a move's target is that of trial copies and earlier moves.
-  if (!is_move) {
-    for (auto& field : NewerDataFields(run, *cluster, *source)) more.push_back(std::move(field));
-  }
-  if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
-  return run.Done(backup::snapshot::SuccessReport(location, manifest, more));
+  return run.Done(make_report(result->restored));
 }
 
 }  // namespace

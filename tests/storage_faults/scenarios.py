@@ -1,6 +1,7 @@
 """What runs while a fault is armed, and what must hold afterwards."""
 import contextlib
 import copy
+import json
 import signal
 import subprocess
 
@@ -153,12 +154,14 @@ def direct_restore(case):
 
 
 def killed_restore(case):
-    """As the init container of a pod, which runs again."""
-    command = restore_command(case, "--skip-existing")
+    """As in a restore pod, which runs again. The operator reads only the last report."""
+    report = case.disk.parent / "report"
+    command = restore_command(case, "--skip-existing", f"--termination-log={report}")
     direct = {"QUORATE_DATABASE_FORMAT": "quorate"}
     with case.armed():
         quoratectl(*command, environment=case.faulty | direct, may_be_killed=True)
     quoratectl(*command, environment=direct)
+    assert json.loads(report.read_text()).get("startRevision") == str(case.model.revision), report.read_text()
     assert [path.name for path in case.other.directory.iterdir()] == ["member"]
     case.other.start()
     assert not case.other.logged("imported etcd's data")
