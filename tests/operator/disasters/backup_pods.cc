@@ -322,7 +322,11 @@ BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
   if (failed != failed_restores_.end() && now < failed->second.until) return failed->second.exit;
   const std::string claim = VolumeIdOf(
       scene_.Get(kube::resources::kPersistentVolumeClaims, api::VolumeName(kube::Name(pod))));
-  if (servers_.volumes.contains(claim)) return {0, R"({"skipped":"true"})"};
+  if (servers_.volumes.contains(claim)) {
+    kube::Json report = kept_reports_[claim];
+    report["skipped"] = "true";
+    return {0, DumpJson(report)};
+  }
   const kube::Json& container = pod["spec"]["containers"][0];
   const std::string directory = FlagOf(container, backup_contract::kDataDirFlag);
   // Once it waits for the offer, the real command outlasts an outage.
@@ -332,6 +336,7 @@ BackupPods::Exit BackupPods::RunRestore(const kube::Json& pod) {
   if (exit.code == kStillRunning) {
     waiting_restores_.insert(kube::Uid(pod));
   } else if (exit.code == 0) {
+    kept_reports_[claim] = ParseJson(exit.message);
     servers_.volumes[claim] = std::make_shared<Database>(
         Database::Load(model_.disk, directory + "/member/snap/db").value());
     servers_.volumes[claim]->accounts =

@@ -60,6 +60,7 @@ class BackupPods {
   const Logger log_;
   std::map<std::string, Backoff> failed_restores_;  // by the UID of the pod
   std::set<std::string> waiting_restores_;          // UIDs of pods
+  std::map<std::string, kube::Json> kept_reports_;  // of finished restores, by volume
   std::map<std::string, int> seconds_waited_;       // by the UID of a job's pod
   std::unique_ptr<ArchivePod> archiver_;
 };
