@@ -95,6 +95,9 @@ void Core::Step(Message message) {
   if (message.type == MessageType::kVote || message.type == MessageType::kPreVote) {
     return AnswerVote(message);
   }
+  if (message.type == MessageType::kVoteResp || message.type == MessageType::kPreVoteResp) {
+    LearnCommit(message);
+  }
   switch (role_) {
     case Role::kFollower:
       return StepFollower(message);

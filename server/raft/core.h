@@ -231,6 +231,7 @@ class Core {
   void RunElection(Role candidacy, bool transfer);
   void AnswerVote(const Message& message);
   bool IsFromLastOfTwo(const Message& ask) const;
+  void LearnCommit(const Message& answer);
   void CountVote(MemberId from, bool granted);
   bool InLease() const;
 

@@ -134,6 +134,7 @@ void Core::RunElection(Role candidacy, bool transfer) {
   const Position last = log_.last();
   ask.index = last.index;
   ask.log_term = last.term;
+  ask.commit = log_.LastConfChange(log_.committed(), last.index, 1);  // see LearnCommit
   if (transfer) ask.context = kTransferContext;
   // A vote is given for this term and this log, so both must be durable before we ask for it.
   // Otherwise we could ask again in the same term after a crash, with a shorter log.
@@ -179,7 +180,24 @@ void Core::AnswerVote(const Message& message) {
     answer.term = term_;
     answer.reject = true;
   }
+  if (message.commit.value != 0 && message.commit <= log_.committed()) {
+    answer.index = log_.committed();
+    answer.log_term = *log_.TermAt(answer.index);
+  }
   Hold(std::move(answer));
+}
+
+// The voter with the longest log may not know that a removal is committed. It then asks for one
+// vote too many, and refuses its own vote to those who know. So a request names the candidate's
+// uncommitted change, and a voter that has committed that far answers with its last committed
+// entry. etcd ignores both.
+void Core::LearnCommit(const Message& answer) {
+  if (role_ != Role::kPreCandidate && role_ != Role::kCandidate) return;
+  if (answer.index <= log_.committed() || !log_.Matches({answer.index, answer.log_term})) return;
+  log_.CommitTo(answer.index);
+  AddNote(Note::Level::kInfo,
+          "learned from " + ToHex(answer.from.value) + " that a configuration change is committed");
+  BecomeFollower(term_, MemberId{});  // it campaigns again once the change is applied
 }
 
 void Core::CountVote(MemberId from, bool granted) {

@@ -105,6 +105,54 @@ TEST(CoreTest, ARemovedMemberVotesForTheLastVoterAsSoonAsItsLogHasTheRemoval) {
   }
 }
 
+// Member 4 is removed at index 2, and one more entry follows.
+Start WithRemoval(std::uint64_t commit) {
+  Start start = MakeStart(4);
+  start.hard_state.commit = LogIndex{commit};
+  start.entries = {{EntryType::kConfChange, Term{1}, LogIndex{2}, Payload("remove 4")},
+                   {EntryType::kNormal, Term{1}, LogIndex{3}, Payload("x")}};
+  return start;
+}
+
+// Member 3 is down. Member 2 has applied the removal, but has the shorter log.
+TEST(CoreTest, ACandidateLearnsFromAVoterThatItsChangeIsCommitted) {
+  Core candidate(MakeOptions(), WithRemoval(1));
+  Options options = MakeOptions();
+  options.id = MemberId{2};
+  Start start = WithRemoval(2);
+  start.entries.pop_back();
+  Core voter(options, start);
+  const auto campaign = [&] {
+    candidate.Campaign();
+    for (int round = 0; round < 2; ++round) {
+      for (const Message& ask : Drive(candidate)) {
+        if (ask.to == options.id) voter.Step(ask);
+      }
+      for (const Message& answer : Drive(voter)) candidate.Step(answer);
+    }
+  };
+  campaign();
+  ASSERT_EQ(candidate.committed(), LogIndex{2});
+  EXPECT_EQ(candidate.role(), Role::kFollower);
+  ASSERT_TRUE(candidate.ApplyConfChange({1, ConfChangeType::kRemoveNode, MemberId{4}, ""}).ok());
+  candidate.Applied(LogIndex{2});
+  campaign();
+  EXPECT_EQ(candidate.role(), Role::kLeader);
+}
+
+TEST(CoreTest, ACandidateCommitsNothingThatDiffersFromTheVotersLog) {
+  Core core(MakeOptions(), WithRemoval(1));
+  core.Campaign();
+  for (const auto& [index, term] : {std::pair(2U, 2U), std::pair(4U, 1U), std::pair(0U, 0U)}) {
+    Message answer = From(2, MessageType::kPreVoteResp, 2);
+    answer.index = LogIndex{index};
+    answer.log_term = Term{term};
+    core.Step(answer);
+    EXPECT_EQ(core.committed(), LogIndex{1});
+    EXPECT_EQ(core.role(), Role::kPreCandidate);
+  }
+}
+
 TEST(CoreTest, OnlyVotersOfTheAppliedConfigurationElect) {
   Options options = MakeOptions();
   options.pre_vote = false;
