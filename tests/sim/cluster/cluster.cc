@@ -240,20 +240,36 @@ void Cluster::AwaitFitness() {
 // come on top. A removal, asked for before or after, may leave two voters, and that one of them.
 // And a power loss may leave a sector of a log that differs from what it should be in one bit,
 // which cannot be told from a bit that flipped in what was acknowledged, so the member refuses it.
-// A majority whose data is gone cannot come back; nothing else is forgiven.
+// A majority that is gone cannot come back; nothing else is forgiven.
 bool Cluster::BeyondRepair() {
   const server::raft::ConfState* state = checks_.configuration();
   if (state == nullptr) return false;
   std::size_t usable = 0;
+  bool is_removal_known = false;
   for (const MemberId voter : state->voters) {
-    const Member* member = Find(voter);
+    Member* member = Find(voter);
     if (member == nullptr || !member->unusable()) {
       ++usable;
+      is_removal_known |= member == nullptr || !CountsRemovedVoter(*member, *state);
     } else if (!member->lost_by_fault()) {
       return false;
     }
   }
-  return usable < server::raft::Majority(state->voters.size());
+  // If only the lost data showed that a removal is committed, the removed voter still counts.
+  const bool counts_removed = usable < state->voters.size() && !is_removal_known;
+  return usable < server::raft::Majority(state->voters.size() + (counts_removed ? 1 : 0));
+}
+
+// Whether the member still has a voter that was removed last, and that has exited.
+bool Cluster::CountsRemovedVoter(Member& member, const server::raft::ConfState& state) {
+  if (!member.up()) return false;
+  const server::raft::Core& core = member.driver().core();
+  std::vector<MemberId> voters = core.config().voters();
+  const auto exited = std::erase_if(voters, [&](MemberId id) {
+    return std::ranges::count(state.voters, id) == 0 && Find(id) != nullptr && Find(id)->retired();
+  });
+  return exited == 1 && core.applied() == core.committed() &&
+         std::ranges::is_permutation(voters, state.voters);
 }
 
 std::string Cluster::WhyNotConverged() {

@@ -94,6 +94,7 @@ class Cluster {
   void AwaitEndsOfLeases();
   void AwaitFitness();
   bool BeyondRepair();
+  bool CountsRemovedVoter(Member& member, const server::raft::ConfState& state);
 
   const Plan plan_;
   ClusterId id_{7};
