@@ -61,6 +61,19 @@ bool IsOfLostHistory(const ArchiveLine& line, const snapshot::Entry& entry,
          entry.manifest.revision > line.segments.front().first;
 }
 
+// The credentials need not cover other clusters.
+template <typename Listing>
+Result<Listing> EmptyIfRefused(Result<Listing> listed) {
+  return listed.ok() || failure::IsTransient(listed.error()) ? std::move(listed) : Listing();
+}
+
+Result<std::vector<std::string>> ListSubfolders(objectstore::ObjectStore& store,
+                                                const std::string& folder) {
+  std::vector<std::string> folders = TRY(EmptyIfRefused(store.ListFolders(folder)));
+  for (std::string& name : folders) name.insert(0, snapshot::PrefixOf(folder));
+  return folders;
+}
+
 }  // namespace
 
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
@@ -105,15 +118,22 @@ std::set<std::string> FoldersOf(const StoreContents& contents) {
 
 Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
                                               const std::string& folder) {
-  std::vector<std::string> siblings;
-  if (std::ranges::count(folder, '/') != 2) return siblings;
-  const std::string name = snapshot::FolderAbove(folder);
-  const auto uids = store.ListFolders(name);
-  if (!uids.ok() && failure::IsTransient(uids.error())) return uids.error();
-  if (!uids.ok()) return siblings;
-  for (const std::string& uid : *uids) siblings.push_back(snapshot::PrefixOf(name) + uid);
+  if (std::ranges::count(folder, '/') != 2) return std::vector<std::string>();
+  std::vector<std::string> siblings = TRY(ListSubfolders(store, snapshot::FolderAbove(folder)));
   std::erase(siblings, folder);
   return siblings;
+}
+
+Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id) {
+  for (const std::string& name_space : TRY(ListSubfolders(store, ""))) {
+    for (const std::string& name : TRY(ListSubfolders(store, name_space))) {
+      for (const std::string& folder : TRY(ListSubfolders(store, name))) {
+        const auto timelines = TRY(EmptyIfRefused(snapshot::ListTimelines(store, folder)));
+        if (std::ranges::count(timelines, id, &snapshot::StoredTimeline::id) != 0) return name;
+      }
+    }
+  }
+  return std::string();
 }
 
 void MarkDamagedSegments(StoreContents& contents) {

@@ -45,6 +45,10 @@ std::set<std::string> FoldersOf(const StoreContents& contents);
 Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
                                               const std::string& folder);
 
+// The first NAMESPACE/NAME with a record of this timeline; empty: none that the credentials may
+// list. It lists no backups or segments.
+Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id);
+
 // Flags the segments in contents.damaged. Pure.
 void MarkDamagedSegments(StoreContents& contents);
 

@@ -17,6 +17,26 @@ bool HasRecord(const StoreContents& contents, const std::string& id) {
          contents.timelines.end();
 }
 
+// Whether the contents have the record of a timeline, and of those between it and `ancestor`.
+bool HasRecordsSince(const StoreContents& contents, std::string id, const std::string& ancestor) {
+  for (std::size_t left = contents.timelines.size(); left > 0; --left) {
+    const auto found = std::ranges::find(contents.timelines, id, &snapshot::StoredTimeline::id);
+    if (found == contents.timelines.end()) return false;
+    const backup_contract::Timeline& record = found->record;
+    id = record.source_timeline.empty() ? record.parent : record.source_timeline;
+    if (id.empty() || id == ancestor || id == backup_contract::kInitialTimeline) return true;
+  }
+  return false;
+}
+
+// Whether the restored backup is there, but not the later timeline that the restore has replayed.
+bool LacksReplayedTimeline(const StoreContents& contents, const backup_contract::Timeline& record) {
+  const auto backup =
+      std::ranges::find(contents.entries, record.source, &snapshot::Entry::location);
+  return backup != contents.entries.end() && backup->timeline != record.source_timeline &&
+         !HasRecord(contents, record.source_timeline);
+}
+
 // Of clusters that have diverged, the one that asks is on a timeline that it knows.
 std::string FolderOfCaller(const StoreContents& contents, const QueryOptions& options) {
   const NewestStates newest = ResolveNewest(contents, options.now);
@@ -80,8 +100,9 @@ Status AddForeign(objectstore::ObjectStore& store, const std::string& folder,
   return {};
 }
 
-// A cluster that was re-created continues a folder of its name. A parent timeline is in the
-// restored backup's folder, or in that of another UID.
+// A cluster that was re-created continues a folder of its name. A parent timeline is usually in the
+// restored backup's folder, or in that of another UID. If the parent had no backup of its own yet,
+// it can have any name.
 Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
                     StoreContents& contents) {
   std::set<std::string> listed = {folder};
@@ -111,6 +132,9 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
       continue;
     TRY(add(snapshot::FolderAbove(source)));
     TRY(add(snapshot::FolderAbove(timeline.folder)));
+    if (!LacksReplayedTimeline(contents, record)) continue;
+    const std::string parent = TRY(FindNameWithTimeline(store, record.source_timeline));
+    TRY(add(parent));
   }
   return {};
 }
@@ -182,8 +206,8 @@ Result<RestorePlan> PlanNewestFrom(objectstore::ObjectStore& store, const snapsh
 }
 
 // A later timeline may belong to a cluster with another UID, name or namespace, so the search
-// widens until it has the timeline's record. The backup's own timeline may continue under another
-// UID.
+// widens until it has the records that lead there. The backup's own timeline may continue under
+// another UID.
 Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& backup,
                                    const RestoreTarget& target, const QueryOptions& options) {
   std::string folder = snapshot::FolderAbove(backup.location);
@@ -203,8 +227,8 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
     const auto contents = ReadAround(store, folder, backup, {});
     if (!contents.ok())
       return failure::IsTransient(contents.error()) ? contents.error() : plan.error();
-    found = HasRecord(*contents, target.timeline);
-    if (found) plan = ChoosePlanFromBackup(*contents, target);
+    found = HasRecordsSince(*contents, target.timeline, own.entries.front().timeline);
+    if (HasRecord(*contents, target.timeline)) plan = ChoosePlanFromBackup(*contents, target);
   }
   return plan;
 }

@@ -159,6 +159,19 @@ TEST_F(ResolverTest, FollowsForksThroughOtherUidsAndNamespaces) {
   ExpectNewestIsRestored("other/db");
 }
 
+TEST_F(ResolverTest, FindsAParentThatHasNeitherTheNameOfTheBackupNorThatOfItsChild) {
+  std::size_t era = 0;
+  for (const auto& [name_space, name] :
+       {std::pair("other", "db"), std::pair("ns", "third"), std::pair("last", "fourth")}) {
+    RestoreTo(world_.cluster.current().revision(), era++);
+    world_.announced = {world_.announced.back()};
+    world_.options.name_space = name_space;
+    world_.options.cluster_name = name;
+    Archive(2);
+    ExpectNewestIsRestored(std::string(name_space) + "/" + name);
+  }
+}
+
 TEST_F(ResolverTest, AForkThatAnAdoptedClusterRecordsAgainIsNotAmbiguous) {
   RestoreTo(6);
   Archive(2);

@@ -193,6 +193,17 @@ TEST(RecreationTest, AMovedClusterKeepsItsLaterWrites) {
   }
 }
 
+TEST(RecreationTest, TwoMovesInARowNeedNoBaseBackup) {
+  Drill drill(1, {.replicas = 1});
+  drill.HoldBaseBackups(true);
+  for (int move = 0; move < 2; ++move) {
+    drill.SwitchToCopy(false);
+    drill.Work(15);
+  }
+  drill.LoseAllVolumes();
+  ExpectOutcomes(drill, {"total loss: newest, from the store"});
+}
+
 TEST(RecreationTest, TheSecondStoreSurvivesTheRegion) {
   Drill drill(1, {.replicas = 1, .copies = true});
   drill.LoseRegion();
