@@ -70,14 +70,20 @@ void ApplyClosings(const StopHistory& history, const std::string& path,
 }
 
 // The latest move that has taken the resolved state away, or that has brought it here from `name`.
+// A move ends when the data has returned to `name` after a planned stop of the target.
 std::optional<Move> FindBlockingMove(const StopHistory& history, const Resolved& resolved,
                                      const std::string& name) {
   std::set<std::string> folders = {resolved.folder};
   for (const auto& point : resolved.resolution.points) folders.insert(point.side);
   const auto is_resolved = [&](const std::string& folder) { return folders.contains(folder); };
   for (const Move& move : history.StandingMoves()) {
-    if (std::ranges::any_of(history.DescendantsOf(move), is_resolved))
-      return snapshot::FolderAbove(move.source.folder) == name ? std::optional(move) : std::nullopt;
+    if (std::ranges::any_of(history.DescendantsOf(move), is_resolved)) {
+      if (snapshot::FolderAbove(move.source.folder) != name) return std::nullopt;
+      if (snapshot::FolderAbove(resolved.folder) == name &&
+          history.HasTargetStopped(move, resolved.resolution.newest))
+        return std::nullopt;
+      return move;
+    }
     if (is_resolved(move.source.folder) || EndsWith(resolved, move.source) ||
         backup_contract::Contains(move.source.position, resolved.resolution.newest))
       return move;

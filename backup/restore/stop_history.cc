@@ -142,4 +142,20 @@ std::set<std::string> StopHistory::DescendantsOf(const Move& move) const {
   return folders;
 }
 
+bool StopHistory::HasTargetStopped(const Move& move,
+                                   const backup_contract::Position& position) const {
+  std::set<std::string> targets = DescendantsOf(move);
+  std::erase_if(targets, [&](const std::string& folder) {
+    return snapshot::FolderAbove(folder) == snapshot::FolderAbove(move.source.folder);
+  });
+  return std::ranges::any_of(closings_, [&](const snapshot::StoredClosing& record) {
+    const auto starts_later = [&](const snapshot::StoredTimeline& timeline) {
+      return targets.contains(timeline.folder) && timeline.start > TimeOrNever(record.closing.time);
+    };
+    return targets.contains(record.folder) && !HasReopened(record) &&
+           backup_contract::Contains(position, record.position) &&
+           std::ranges::none_of(contents_.timelines, starts_later);
+  });
+}
+
 }  // namespace quorate::backup::restore

@@ -36,6 +36,9 @@ class StopHistory {
   // The folders with data that descends from a target of the move. A copy that was restored
   // without the handover is not among them.
   std::set<std::string> DescendantsOf(const Move& move) const;
+  // Whether the last descendant with another name than the source has stopped, and `position` has
+  // all of its writes. Never true if both sides have one name, as the store cannot tell them apart.
+  bool HasTargetStopped(const Move& move, const backup_contract::Position& position) const;
 
  private:
   struct Latest {

@@ -225,6 +225,17 @@ TEST_F(HandoverTest, NoCrashLeavesAMemberWithoutAReceipt) {
   }
 }
 
+TEST_F(HandoverTest, ARepeatedRestoreRepeatsItsReportUnlessThatIsDamaged) {
+  Offer(source_);
+  const Site& target = NewSite("b");
+  const std::string report = Restore(target);
+  ASSERT_THAT(report, HasSubstr("startRevision"));
+  EXPECT_EQ(Restore(target), report.substr(0, report.rfind('}')) + ",\"skipped\":\"true\"}\n");
+  const std::string kept = "/" + target.uid + "/member/restore-report.json";
+  ASSERT_TRUE(io::WriteFile(disk_, kept, AsBytes(report.substr(0, 20))).ok());
+  EXPECT_EQ(Restore(target), "{\"ok\":true,\"skipped\":\"true\"}\n");
+}
+
 TEST_F(HandoverTest, ASourceThatWentOnHasWithdrawnItsOffer) {
   Offer(source_);
   Back(source_);
@@ -298,6 +309,24 @@ TEST_F(HandoverTest, AfterAMoveBackTheFormerTargetIsRefused) {
   EXPECT_THAT(Restore(NewSite("b"), ""), FailsWith("HandedOver"));
   EXPECT_THAT(Restore(NewSite("a"), ""), HasDataOf(back));
   EXPECT_THAT(Restore(NewSite("a"), "y", "b/db"), HasDataOf(back));
+}
+
+TEST_F(HandoverTest, AMoveEndsWhenTheDataReturnsFromAStoppedTarget) {
+  Site& target = Move(source_, "b");
+  ASSERT_THAT(Close(target), Succeeds());
+  EXPECT_THAT(Restore(NewSite("a"), "", "b/db"), FailsWith("HandedOver")) << "it may wake";
+  const Site& back = Form(NewSite("a"), target);
+  for (const char* path : {"a/db", "b/db"})
+    EXPECT_THAT(Restore(NewSite("a"), "", path), HasDataOf(back));
+  Back(target);
+  EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
+}
+
+TEST_F(HandoverTest, ACopyOfARunningTargetDoesNotEndAMove) {
+  Site& target = Move(source_, "b");
+  ASSERT_THAT(Close(target), Succeeds());
+  Form(NewSite("a"), Form(NewSite("b"), target));
+  EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
 }
 
 TEST_F(HandoverTest, AStoreWithoutTheOfferKnowsOfTheMoveFromTheClosing) {

@@ -139,6 +139,7 @@ class Drill {
     kube::Json manifest_of_peer;       // from before it handed over; null if it has not
     std::string source_folder;         // that Git names in spec.bootstrap
     std::string handover;              // likewise
+    std::string shared_folder;         // that both sides of an earlier handover had
   };
   struct Rehearsal {
     std::string uid;

@@ -56,6 +56,8 @@ void Drill::SwitchToTarget(const std::string& event, const std::string& handover
   if (!handover.empty()) planned_.manifest_of_peer = GitWithSource(kFirstStore).front();
   planned_.source_folder = site_->folder();
   planned_.handover = handover;
+  if (!handover.empty() && site_->folder() == peer_->folder())
+    planned_.shared_folder = site_->folder();
   std::swap(site_, peer_);
   acknowledged_.clear();
   const bool has_own_writes = std::exchange(planned_.peer_has_own_writes, handover.empty());

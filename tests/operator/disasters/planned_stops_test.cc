@@ -65,6 +65,18 @@ TEST(MoveTest, AClusterMovesBackAndKeepsItsLaterWrites) {
   }
 }
 
+TEST(MoveTest, AClusterThatReturnedByHibernationCanBeRecreated) {
+  for (const bool has_same_namespace : {false, true}) {
+    Drill drill(1, {.archives = false});
+    drill.CreatePeer(has_same_namespace);
+    drill.HandOver(true);
+    drill.MoveByHibernation({});
+    drill.RestoreVolumeCopies(false);  // this deletes the volumes from before the handover
+    drill.DeleteWithFinalBackup(false, 0);
+    ExpectOutcomes(drill, {"deletion: newest, from the store"});
+  }
+}
+
 TEST(MoveTest, AnAbortLeavesOneSideThatAcceptsWrites) {
   Drill drill(1, {.archives = false});
   drill.CreatePeer(false);
