@@ -117,6 +117,8 @@ bool Core::MayCampaign() {
 
 void Core::RunElection(Role candidacy, bool transfer) {
   Message ask;
+  // The last round was undecided; see LearnCommit.
+  if (role_ == candidacy) ask.commit = log_.LastConfChange(log_.committed(), log_.last_index(), 1);
   if (candidacy == Role::kPreCandidate) {
     BecomePreCandidate();
     ask.type = MessageType::kPreVote;
@@ -134,7 +136,6 @@ void Core::RunElection(Role candidacy, bool transfer) {
   const Position last = log_.last();
   ask.index = last.index;
   ask.log_term = last.term;
-  ask.commit = log_.LastConfChange(log_.committed(), last.index, 1);  // see LearnCommit
   if (transfer) ask.context = kTransferContext;
   // A vote is given for this term and this log, so both must be durable before we ask for it.
   // Otherwise we could ask again in the same term after a crash, with a shorter log.
@@ -180,20 +181,26 @@ void Core::AnswerVote(const Message& message) {
     answer.term = term_;
     answer.reject = true;
   }
-  if (message.commit.value != 0 && message.commit <= log_.committed()) {
-    answer.index = log_.committed();
-    answer.log_term = *log_.TermAt(answer.index);
+  // An entry that is not applied yet may remove the candidate, as after --force-new-cluster.
+  const bool is_member = log_.applied() == log_.committed() && config_.Contains(message.from);
+  if (is_member && log_.first_index() <= message.commit && message.commit <= log_.committed() &&
+      log_.At(message.commit).type == EntryType::kConfChange) {
+    answer.index = message.commit;
+    answer.log_term = log_.At(message.commit).term;
+    answer.context = log_.At(message.commit).data.view();
   }
   Hold(std::move(answer));
 }
 
 // The voter with the longest log may not know that a removal is committed. It then asks for one
-// vote too many, and refuses its own vote to those who know. So a request names the candidate's
-// uncommitted change, and a voter that has committed that far answers with its last committed
-// entry. etcd ignores both.
+// vote too many, and refuses its own vote to those who know. So a repeated request has the index
+// of the candidate's uncommitted change in `commit`. A voter that has committed that far answers
+// with the position and data of its own change there. etcd ignores both.
 void Core::LearnCommit(const Message& answer) {
   if (role_ != Role::kPreCandidate && role_ != Role::kCandidate) return;
   if (answer.index <= log_.committed() || !log_.Matches({answer.index, answer.log_term})) return;
+  // Members whose disks went back can have different entries at one position.
+  if (answer.context != log_.At(answer.index).data.view()) return;
   log_.CommitTo(answer.index);
   AddNote(Note::Level::kInfo,
           "learned from " + ToHex(answer.from.value) + " that a configuration change is committed");

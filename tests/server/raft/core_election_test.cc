@@ -105,52 +105,61 @@ TEST(CoreTest, ARemovedMemberVotesForTheLastVoterAsSoonAsItsLogHasTheRemoval) {
   }
 }
 
-// Member 4 is removed at index 2, and one more entry follows.
-Start WithRemoval(std::uint64_t commit) {
-  Start start = MakeStart(4);
-  start.hard_state.commit = LogIndex{commit};
-  start.entries = {{EntryType::kConfChange, Term{1}, LogIndex{2}, Payload("remove 4")},
-                   {EntryType::kNormal, Term{1}, LogIndex{3}, Payload("x")}};
-  return start;
-}
-
-// Member 3 is down. Member 2 has applied the removal, but has the shorter log.
-TEST(CoreTest, ACandidateLearnsFromAVoterThatItsChangeIsCommitted) {
-  Core candidate(MakeOptions(), WithRemoval(1));
-  Options options = MakeOptions();
-  options.id = MemberId{2};
-  Start start = WithRemoval(2);
-  start.entries.pop_back();
-  Core voter(options, start);
-  const auto campaign = [&] {
+// Of four voters, 3 is down and 4 is removed. Member 2 knows that, but has the shorter log.
+struct UnknownRemoval {
+  static Core Make(std::uint64_t id, const char* change) {
+    Options options = MakeOptions();
+    options.id = MemberId{id};
+    Start start = MakeStart(4);
+    start.hard_state.commit = LogIndex{id};
+    start.entries = {{EntryType::kConfChange, Term{1}, LogIndex{2}, Payload(change)}};
+    if (id == 1) start.entries.push_back({EntryType::kNormal, Term{1}, LogIndex{3}, Payload("x")});
+    return {options, start};
+  }
+  static void Apply(Core& core) {
+    Drive(core);
+    ASSERT_TRUE(core.ApplyConfChange({1, ConfChangeType::kRemoveNode, MemberId{4}, ""}).ok());
+    core.Applied(LogIndex{2});
+  }
+  void Campaign() {
     candidate.Campaign();
     for (int round = 0; round < 2; ++round) {
       for (const Message& ask : Drive(candidate)) {
-        if (ask.to == options.id) voter.Step(ask);
+        if (ask.to == voter.id()) voter.Step(ask);
       }
       for (const Message& answer : Drive(voter)) candidate.Step(answer);
     }
-  };
-  campaign();
-  ASSERT_EQ(candidate.committed(), LogIndex{2});
-  EXPECT_EQ(candidate.role(), Role::kFollower);
-  ASSERT_TRUE(candidate.ApplyConfChange({1, ConfChangeType::kRemoveNode, MemberId{4}, ""}).ok());
-  candidate.Applied(LogIndex{2});
-  campaign();
-  EXPECT_EQ(candidate.role(), Role::kLeader);
+  }
+
+  Core candidate = Make(1, "remove 4");
+  Core voter = Make(2, "remove 4");
+};
+
+TEST(CoreTest, ACandidateLearnsFromAVoterThatItsChangeIsCommitted) {
+  UnknownRemoval two;
+  UnknownRemoval::Apply(two.voter);
+  two.Campaign();
+  EXPECT_EQ(two.candidate.role(), Role::kPreCandidate) << "a first round may succeed as it is";
+  two.Campaign();
+  ASSERT_EQ(two.candidate.committed(), LogIndex{2});
+  EXPECT_EQ(two.candidate.role(), Role::kFollower);
+  UnknownRemoval::Apply(two.candidate);
+  two.Campaign();
+  EXPECT_EQ(two.candidate.role(), Role::kLeader);
 }
 
 TEST(CoreTest, ACandidateCommitsNothingThatDiffersFromTheVotersLog) {
-  Core core(MakeOptions(), WithRemoval(1));
-  core.Campaign();
-  for (const auto& [index, term] : {std::pair(2U, 2U), std::pair(4U, 1U), std::pair(0U, 0U)}) {
-    Message answer = From(2, MessageType::kPreVoteResp, 2);
-    answer.index = LogIndex{index};
-    answer.log_term = Term{term};
-    core.Step(answer);
-    EXPECT_EQ(core.committed(), LogIndex{1});
-    EXPECT_EQ(core.role(), Role::kPreCandidate);
-  }
+  UnknownRemoval two{.voter = UnknownRemoval::Make(2, "another change in the same term")};
+  UnknownRemoval::Apply(two.voter);
+  for (int round = 0; round < 3; ++round) two.Campaign();
+  EXPECT_EQ(two.candidate.committed(), LogIndex{1});
+}
+
+TEST(CoreTest, AVoterThatReplaysItsLogConfirmsNoChange) {
+  UnknownRemoval two;
+  ASSERT_EQ(two.voter.TakeEffects().committed.size(), 1U);  // and never applied
+  for (int round = 0; round < 3; ++round) two.Campaign();
+  EXPECT_EQ(two.candidate.committed(), LogIndex{1});
 }
 
 TEST(CoreTest, OnlyVotersOfTheAppliedConfigurationElect) {
