@@ -124,8 +124,12 @@ Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
   return siblings;
 }
 
-Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id) {
-  for (const std::string& name_space : TRY(ListSubfolders(store, ""))) {
+Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id,
+                                         const std::string& first_namespace) {
+  std::vector<std::string> namespaces = TRY(ListSubfolders(store, ""));
+  std::erase(namespaces, first_namespace);
+  namespaces.insert(namespaces.begin(), first_namespace);
+  for (const std::string& name_space : namespaces) {
     for (const std::string& name : TRY(ListSubfolders(store, name_space))) {
       for (const std::string& folder : TRY(ListSubfolders(store, name))) {
         const auto timelines = TRY(EmptyIfRefused(snapshot::ListTimelines(store, folder)));

@@ -47,7 +47,8 @@ Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
 
 // The first NAMESPACE/NAME with a record of this timeline; empty: none that the credentials may
 // list. It lists no backups or segments.
-Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id);
+Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id,
+                                         const std::string& first_namespace);
 
 // Flags the segments in contents.damaged. Pure.
 void MarkDamagedSegments(StoreContents& contents);

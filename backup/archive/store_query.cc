@@ -107,6 +107,7 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
                     StoreContents& contents) {
   std::set<std::string> listed = {folder};
   std::set<std::string> names = {folder};
+  std::set<std::string> sought;
   const auto add = [&](const std::string& other) {
     const bool known = (other + "/").starts_with(snapshot::PrefixOf(folder));
     return known || other.empty() || !listed.insert(other).second
@@ -132,8 +133,10 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
       continue;
     TRY(add(snapshot::FolderAbove(source)));
     TRY(add(snapshot::FolderAbove(timeline.folder)));
-    if (!LacksReplayedTimeline(contents, record)) continue;
-    const std::string parent = TRY(FindNameWithTimeline(store, record.source_timeline));
+    if (!LacksReplayedTimeline(contents, record) || !sought.insert(record.source_timeline).second)
+      continue;
+    const std::string name_space = timeline.folder.substr(0, timeline.folder.find('/'));
+    const std::string parent = TRY(FindNameWithTimeline(store, record.source_timeline, name_space));
     TRY(add(parent));
   }
   return {};
