@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "backup/archive/store_positions.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate::backup::restore {
@@ -80,10 +81,11 @@ std::vector<Move> StopHistory::StandingMoves() const {
 }
 
 // A cluster that is re-created on its volumes continues the timeline in another folder.
-StopHistory::Latest StopHistory::LatestOn(const snapshot::StoredClosing& record) const {
+StopHistory::Latest StopHistory::LatestOn(const std::string& timeline,
+                                          const std::string& cluster_id) const {
   Latest latest;
-  const auto add = [&](const std::string& cluster, const std::string& timeline, Latest state) {
-    if (cluster != record.closing.cluster_id || timeline != record.closing.timeline) return;
+  const auto add = [&](const std::string& cluster, const std::string& id, Latest state) {
+    if (id != timeline || (!cluster_id.empty() && cluster != cluster_id)) return;
     latest = {std::max(latest.revision, state.revision), std::max(latest.time, state.time)};
   };
   for (const snapshot::Entry& entry : contents_.entries)
@@ -96,14 +98,14 @@ StopHistory::Latest StopHistory::LatestOn(const snapshot::StoredClosing& record)
 
 bool StopHistory::HasContinued(const snapshot::StoredClosing& record) const {
   const std::string& timeline = record.closing.timeline;
-  return LatestOn(record).revision > record.closing.revision ||
+  return LatestOn(timeline, record.closing.cluster_id).revision > record.closing.revision ||
          snapshot::TimelineOf(contents_.timelines, record.folder, timeline,
                               snapshot::ArchiveTime::max()) != timeline;
 }
 
 bool StopHistory::HasReopened(const snapshot::StoredClosing& record) const {
-  return HasContinued(record) ||
-         LatestOn(record).time - kStopDurationMax > TimeOrNever(record.closing.time);
+  const Latest latest = LatestOn(record.closing.timeline, record.closing.cluster_id);
+  return HasContinued(record) || latest.time - kStopDurationMax > TimeOrNever(record.closing.time);
 }
 
 std::set<std::string> StopHistory::FirstTimelinesOf(const Move& move) const {
@@ -148,12 +150,16 @@ bool StopHistory::HasTargetStopped(const Move& move,
   std::erase_if(targets, [&](const std::string& folder) {
     return snapshot::FolderAbove(folder) == snapshot::FolderAbove(move.source.folder);
   });
+  for (const std::string& folder : targets) {
+    const std::string live = snapshot::LiveTimeline(contents_.timelines, folder).id;
+    if (LatestOn(live, "").revision > archive::LastInherited(position, live, "")) return false;
+  }
   return std::ranges::any_of(closings_, [&](const snapshot::StoredClosing& record) {
     const auto starts_later = [&](const snapshot::StoredTimeline& timeline) {
       return targets.contains(timeline.folder) && timeline.start > TimeOrNever(record.closing.time);
     };
-    return targets.contains(record.folder) && !HasReopened(record) &&
-           backup_contract::Contains(position, record.position) &&
+    return targets.contains(record.folder) && record.closing.handover.empty() &&
+           !HasReopened(record) && backup_contract::Contains(position, record.position) &&
            std::ranges::none_of(contents_.timelines, starts_later);
   });
 }

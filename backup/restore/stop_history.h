@@ -36,8 +36,9 @@ class StopHistory {
   // The folders with data that descends from a target of the move. A copy that was restored
   // without the handover is not among them.
   std::set<std::string> DescendantsOf(const Move& move) const;
-  // Whether the last descendant with another name than the source has stopped, and `position` has
-  // all of its writes. Never true if both sides have one name, as the store cannot tell them apart.
+  // Whether the latest cluster with the target's name has stopped without handing over, and
+  // `position` has the stored writes of all with that name. Never true if the source has the same
+  // name, because the store cannot tell the sides apart then.
   bool HasTargetStopped(const Move& move, const backup_contract::Position& position) const;
 
  private:
@@ -48,7 +49,8 @@ class StopHistory {
 
   Status AddRecords(objectstore::ObjectStore& store, const std::string& name);
   Status AddContents(objectstore::ObjectStore& store, const std::string& name);
-  Latest LatestOn(const snapshot::StoredClosing& record) const;
+  // An empty cluster ID matches any.
+  Latest LatestOn(const std::string& timeline, const std::string& cluster_id) const;
   std::set<std::string> FirstTimelinesOf(const Move& move) const;
 
   std::vector<snapshot::StoredClosing> closings_;

@@ -329,6 +329,22 @@ TEST_F(HandoverTest, ACopyOfARunningTargetDoesNotEndAMove) {
   EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
 }
 
+TEST_F(HandoverTest, AStoppedCopyOfTheTargetDoesNotEndAMove) {
+  Site& target = Move(source_, "b");
+  const Site& copy = Form(NewSite("b"), target);
+  Back(target);
+  ASSERT_THAT(Close(copy), Succeeds());
+  Form(NewSite("a"), copy);
+  EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
+}
+
+TEST_F(HandoverTest, AnotherOfferOfTheTargetDoesNotEndAMove) {
+  Site& target = Move(source_, "b");
+  Offer(target, "y");
+  Form(NewSite("a"), target);
+  EXPECT_THAT(Restore(NewSite("a"), ""), FailsWith("HandedOver"));
+}
+
 TEST_F(HandoverTest, AStoreWithoutTheOfferKnowsOfTheMoveFromTheClosing) {
   Back(source_);
   source_.cluster.Write({{"late", "1"}});

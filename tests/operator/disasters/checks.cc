@@ -199,9 +199,10 @@ bool Drill::ApproveFirstChoice() {
                                  planned_.handover.empty() &&
                                  risks == std::set<std::string>{"UnreadableStore"};
   // With one name on both sides, a manifest without the handover may be the source's old one.
-  const bool is_side_unknown = planned_.shared_folder == site_->folder() &&
-                               planned_.handover.empty() &&
-                               risks == std::set<std::string>{"TwoWriters"};
+  const bool is_side_unknown =
+      planned_.shared_folder == site_->folder() && planned_.handover.empty() &&
+      risks == std::set<std::string>{"TwoWriters"} &&
+      kube::Text(*choice, "/warning").find("(HandedOver)") != std::string::npos;
   if (expected_.needs_no_approval && !is_source_unknown && !is_side_unknown)
     Fail("the cluster asks, although no write is at risk");
   if (++expected_.approvals > 12) Fail("no choice ends the " + expected_.event);
