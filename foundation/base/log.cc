@@ -54,9 +54,10 @@ std::shared_ptr<spdlog::logger> MakeDefault() {
   return logger;
 }
 
+// Never destroyed: cpprestsdk's threads can still log after main has returned.
 std::shared_ptr<spdlog::logger>& Logger() {
-  static std::shared_ptr<spdlog::logger> logger = MakeDefault();
-  return logger;
+  static auto* const logger = new std::shared_ptr<spdlog::logger>(MakeDefault());
+  return *logger;
 }
 
 std::string_view Name(Level level) {
