@@ -30,6 +30,8 @@ create_sysroot() {
   while IFS= read -r link; do
     ln -sfnr "$tree$(readlink "$link")" "$link"
   done < <(find "$tree" -type l -lname '/*')
+  # CMake reads this file in the sysroot, and links gRPC, protobuf and RocksDB into the programs only on Debian.
+  install -D -m 644 /etc/os-release "$tree/etc/os-release"
   mkdir "$tree/linker"
   ln -s "$(command -v mold)" "$tree/linker/ld.mold"
   mv "$tree" "$SYSROOT"
