@@ -361,20 +361,36 @@ bool AsksToSaveTheLastCopy(World& world) {
 
 constexpr std::size_t kStaleSteps = 8;  // how far behind a second operator may be
 
+struct OldStep {
+  Step step;
+  std::string last_restore;  // when it was planned
+};
+
+std::string LastRestoreOf(World& world) {
+  return world.WhatIsDesired().history.last_restore.restore;
+}
+
+// act/ records no ID that was seen before a restore:
+// LoopTest.AnIdFromBeforeAReturnIsNotPutOnRecord.
+void DoLate(World& world, const OldStep& old) {
+  if (!std::holds_alternative<LatchClusterId>(old.step) || old.last_restore == LastRestoreOf(world))
+    world.Do(old.step, false);
+}
+
 void Walk(std::uint64_t seed, bool returns = false) {
   std::mt19937_64 random(seed);
   World world(std::array{1, 3, 5}[random() % 3]);
   world.cluster.spec.repair.max_replacements_per_hour = 20;
-  std::vector<Step> old_steps;
+  std::vector<OldStep> old_steps;
   int faults = 4;
   for (int i = 0; i < 250; ++i) {
     const Plan plan = PlanFor(world);
-    if (plan.step()) old_steps.push_back(*plan.step());
+    if (plan.step()) old_steps.push_back({*plan.step(), LastRestoreOf(world)});
     Trace(plan, world);
     const std::uint64_t dice = random() % 10;
     if (plan.step() && dice < 6) world.Do(*plan.step());
     if (old_steps.size() > kStaleSteps) old_steps.erase(old_steps.begin());
-    if (dice == 9 && !old_steps.empty()) world.Do(old_steps[random() % old_steps.size()], false);
+    if (dice == 9 && !old_steps.empty()) DoLate(world, old_steps[random() % old_steps.size()]);
     Happen(world, random, faults);
     Happen(world, random, faults);
     if (returns) MaybeReturn(world, random);
