@@ -22,6 +22,7 @@ void Drill::EndPlannedEvent(const std::string& event, bool may_ask) {
       .event = event, .at_least = last_write_, .needs_no_approval = !may_ask, .is_planned = true};
   AwaitService();
   if (!is_over_ && served_ == before) Count(event + ": resumed");
+  served_->is_backed_up = false;
   Work(2);
   before_restore_.reset();
   planned_.is_running = false;
