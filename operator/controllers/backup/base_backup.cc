@@ -12,6 +12,7 @@
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
@@ -78,6 +79,18 @@ std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
   return newest->spec.store_ref;
 }
 
+// The safety backup of a restore never has a copy, so it does not tell.
+std::optional<api::LocalRef> CopyStoreForBase(const api::EtcdCluster& cluster,
+                                              const api::LocalRef& store,
+                                              const std::vector<EtcdBackup>& newest_first) {
+  if (cluster.spec.archive) return cluster.spec.archive->copy_store_ref;
+  const auto newest = std::ranges::find_if(newest_first, [&](const EtcdBackup& backup) {
+    return MayBeRestored(backup) && backup.spec.store_ref == store &&
+           !backup.meta.annotations.contains(kAnnotationMadeFor);
+  });
+  return newest == newest_first.end() ? std::nullopt : newest->spec.copy_store_ref;
+}
+
 // `current`: the backups of the current timeline in the store, newest first.
 bool NeedsBase(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
   const auto newest = std::ranges::find_if(current, IsRestorable);
@@ -134,7 +147,8 @@ bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& curre
 
 // The name contains the minute, so that a reconcile with a stale cache does not create a second
 // one.
-EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& store) {
+EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& store,
+                          const std::vector<EtcdBackup>& newest_first) {
   const api::EtcdCluster& cluster = input.cluster;
   std::string minute = api::FormatTime(input.now);
   minute.erase(minute.rfind(':'));
@@ -147,7 +161,7 @@ EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& sto
                         {std::string(model::kLabelBaseBackup), cluster.meta.name}};
   backup.spec.cluster_ref.name = cluster.meta.name;
   backup.spec.store_ref = store;
-  if (cluster.spec.archive) backup.spec.copy_store_ref = cluster.spec.archive->copy_store_ref;
+  backup.spec.copy_store_ref = CopyStoreForBase(cluster, store, newest_first);
   backup.spec.verify = api::VerifyMode::kRestore;
   backup.spec.deletion_policy = api::Reclaim::kDelete;
   return backup;
@@ -198,15 +212,14 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   });
   if (MustWait(input, current)) return decision;
   if (NeedsBase(input, current)) {
-    decision.create = MakeBaseBackup(input, *store);
+    decision.create = MakeBaseBackup(input, *store, backups);
     return decision;
   }
   const auto newest = std::ranges::find_if(current, MayBeRestored);
   if (newest == current.end()) return decision;
   const bool is_outdated = HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
   if (!is_outdated && !HaveAccountsChanged(input, *newest)) return decision;
-  EtcdBackup& backup = decision.create.emplace(MakeBaseBackup(input, *store));
-  if (!input.cluster.spec.archive) backup.spec.copy_store_ref = newest->spec.copy_store_ref;
+  EtcdBackup& backup = decision.create.emplace(MakeBaseBackup(input, *store, backups));
   if (!is_outdated) backup.meta.annotations[kAnnotationForAccounts] = "true";
   decision.can_wait = true;
   return decision;

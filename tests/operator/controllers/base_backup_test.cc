@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operator/api/names.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/api/history_edits.h"
@@ -84,6 +85,23 @@ TEST_F(BaseBackupTest, WithoutAnArchiveOnlyAClusterThatHasBackupsGetsOne) {
   Reconcile();
   EXPECT_EQ(Bases(), 0) << "the newer backup replaces it";
   EXPECT_EQ(input_.backups.size(), 2U);
+}
+
+TEST_F(BaseBackupTest, WithoutAnArchiveTheSecondStoreLearnsOfANewTimeline) {
+  BackUpByHand("monday");
+  input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
+  Pass(1);
+  BackUpByHand("safety");
+  input_.backups.back().meta.annotations[backup::kAnnotationMadeFor] = "r";
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  EXPECT_EQ(input_.backups.back().spec.copy_store_ref, api::LocalRef{"far"});
+  End(api::BackupPhase::kCompleted);
+  Pass(60);
+  BackUpByHand("without-a-copy");
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  EXPECT_FALSE(input_.backups.back().spec.copy_store_ref);
 }
 
 TEST_F(BaseBackupTest, FailuresAreRetriedAfterAPauseAndDoNotPileUp) {
