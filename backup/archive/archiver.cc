@@ -140,10 +140,13 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
   if (given != options_.timelines.end()) timeline.record = *given;
   std::int64_t start =
       std::max(timeline.record.start_revision, newest ? 0 : timeline.record.branch_revision);
+  const EarlierArchive earlier = TRY(FindEarlierArchive(store_, folder_, timeline.id, state));
   if (timeline.id != backup_contract::kInitialTimeline && timeline.record.start_revision == 0 &&
       (!newest || !resumed.position)) {
     const std::uint32_t line = resumed.position ? resumed.position->line : resumed.next_line;
-    start = TRY(MarkFork(state, timelines, line)).value_or(start);
+    // A timeline that began in an earlier folder has its marker there.
+    const std::string parent = earlier.folders.empty() ? timeline.record.parent : "";
+    start = TRY(MarkFork(state, timelines, parent, line)).value_or(start);
   }
   if (hooks_.on_marker) hooks_.on_marker();
   const auto line_at = [&](std::int64_t revision, snapshot::ArchiveTime at) {
@@ -153,7 +156,6 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
   ArchivePosition position = line_at(state.revision, state.at);
   if (newest && has_base)
     position = line_at(newest->manifest.revision, snapshot::CreatedAt(*newest));
-  const EarlierArchive earlier = TRY(FindEarlierArchive(store_, folder_, timeline.id, state));
   survey_.SetEarlierFolders(earlier.folders);
   if (resumed.next_line == 1 && earlier.last > 0 && earlier.last <= position.optional_until)
     std::tie(start, timeline.start) = std::pair(earlier.last, earlier.end);
@@ -177,9 +179,10 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
 
 Result<std::optional<std::int64_t>> Archiver::MarkFork(const ClusterState& state,
                                                        const snapshot::Timelines& timelines,
+                                                       const std::string& parent_timeline,
                                                        std::uint32_t line) {
-  const auto fork = TRY(SearchFork(store_, folder_, timelines, member_, state, options_.find_key,
-                                   options_.sealed_only));
+  const auto fork = TRY(SearchFork(store_, folder_, timelines, parent_timeline, member_, state,
+                                   options_.find_key, options_.sealed_only));
   if (!fork) return std::optional<std::int64_t>();
   ArchiveLine stored;
   stored.folder = folder_;

@@ -132,6 +132,7 @@ class Archiver {
   // Stores a fork marker in this line, and returns its revision; nullopt: no fork was found.
   Result<std::optional<std::int64_t>> MarkFork(const ClusterState& state,
                                                const snapshot::Timelines& timelines,
+                                               const std::string& parent_timeline,
                                                std::uint32_t line);
   void MoveTo(ArchivePosition position);
   void BeginLine();

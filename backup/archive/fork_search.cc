@@ -95,12 +95,13 @@ std::int64_t LastCommonRevision(const ComparedHistory& archived, const ComparedH
 Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
                                              const std::string& folder,
                                              const snapshot::Timelines& timelines,
+                                             const std::string& parent_timeline,
                                              const FollowedMember& member,
                                              const ClusterState& state, const FindKey& find_key,
                                              bool sealed_only) {
   const snapshot::StoredTimeline live = snapshot::LiveTimeline(timelines, folder);
-  auto lines =
-      TRY(ListLineEnds(store, folder, state.cluster, state.revision - kComparedRevisionsMax));
+  const std::int64_t first = state.revision - kComparedRevisionsMax;
+  auto lines = TRY(ListLineEnds(store, folder, state.cluster, first));
   lines.resize(std::min(lines.size(), kComparedLinesMax));
   lines = SplitByTimeline(std::move(lines), timelines);
   std::optional<ForkMarker> fork;
@@ -108,18 +109,31 @@ Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
     return line.timeline == live.id && !line.forks.empty() && line.last() != 0;
   };
   if (std::ranges::any_of(lines, is_marked)) return fork;
-  std::int64_t best = 0;
-  for (const ArchiveLine& line : lines) {
+  std::erase_if(lines, [&](const ArchiveLine& line) { return line.timeline == live.id; });
+  const auto find_common = [&](const ArchiveLine& line) -> Result<std::int64_t> {
     const std::int64_t last = std::min(line.last(), state.revision);
-    if (line.timeline == live.id || last <= best) continue;
+    if (last <= (fork ? fork->revision : 0)) return 0;
     const ComparedHistory archived = TRY(ReadArchivedEnd(store, line, last, find_key, sealed_only));
-    if (archived.empty()) continue;
+    if (archived.empty()) return 0;
     const auto served =
         ReadClusterHistory(member, state, archived.begin()->first, archived.rbegin()->first);
     const std::int64_t common = served.ok() ? LastCommonRevision(archived, *served) : 0;
-    if (common <= best) continue;
-    best = common;
-    fork = ForkMarker{common, line.line, std::max(state.at, live.start)};
+    return common > (fork ? fork->revision : 0) ? common : 0;
+  };
+  const snapshot::ArchiveTime at = std::max(state.at, live.start);
+  for (const ArchiveLine& line : lines) {
+    if (const std::int64_t common = TRY(find_common(line)))
+      fork = ForkMarker{common, line.line, at};
+  }
+  if (fork || parent_timeline.empty()) return fork;
+  const EarlierArchive earlier = TRY(FindEarlierArchive(store, folder, parent_timeline, state));
+  for (const std::string& sibling : earlier.folders) {
+    const auto ends = TRY(ListLineEnds(store, sibling, state.cluster, first));
+    const std::int64_t common = ends.empty() ? 0 : TRY(find_common(ends.front()));
+    // The marker names no folder, and readers look in their own first.
+    const auto has_other = [&](const ArchiveLine& own) { return own.Contains(common); };
+    if (common != 0 && std::ranges::none_of(lines, has_other))
+      fork = ForkMarker{common, ends.front().line, at};
   }
   return fork;
 }

@@ -14,11 +14,13 @@
 
 namespace quorate::backup::archive {
 
-// Returns nullopt if no fork can be proven, or if the live timeline has a marker already. Errors:
-// the store's.
+// Returns nullopt if no fork can be proven, or if the live timeline has a marker already. If
+// `folder` lacks the fork, it is sought on `parent_timeline` in the other folders of its name,
+// unless that is empty. Errors: the store's.
 Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
                                              const std::string& folder,
                                              const snapshot::Timelines& timelines,
+                                             const std::string& parent_timeline,
                                              const FollowedMember& member,
                                              const ClusterState& state, const FindKey& find_key,
                                              bool sealed_only);

@@ -40,21 +40,37 @@ std::optional<snapshot::ArchiveTime> CaughtUpAt(const ArchiveLine& line, std::in
   return std::nullopt;
 }
 
+// The line that the marker of `line` names. If its own folder lacks it, the cluster was re-created
+// before the recovery, and the last earlier folder with that revision of the parent timeline has
+// it.
+const ArchiveLine* FindMarkedLine(const std::vector<ArchiveLine>& lines, const ArchiveLine& line,
+                                  const std::string& parent_timeline) {
+  const ForkMarker& marker = line.forks.back();
+  const ArchiveLine* earlier = nullptr;
+  for (const ArchiveLine& other : lines) {
+    if (other.cluster != line.cluster || other.line != marker.line ||
+        other.timeline == line.timeline || !other.Contains(marker.revision))
+      continue;
+    if (other.folder == line.folder) return &other;
+    if (other.timeline == parent_timeline && other.begin() <= marker.at &&
+        snapshot::FolderAbove(other.folder) == snapshot::FolderAbove(line.folder) &&
+        (earlier == nullptr || earlier->end() < other.end()))
+      earlier = &other;
+  }
+  return earlier;
+}
+
 void AddMarkedForks(const StoreContents& contents, const snapshot::StoredTimeline& timeline,
                     std::vector<Fork>& forks) {
   for (const ArchiveLine& line : contents.lines) {
     if (line.folder != timeline.folder || line.timeline != timeline.id || line.forks.empty())
       continue;
     const ForkMarker& marker = line.forks.back();
-    const auto parent = std::ranges::find_if(contents.lines, [&](const ArchiveLine& other) {
-      return other.folder == line.folder && other.cluster == line.cluster &&
-             other.line == marker.line && other.timeline != line.timeline &&
-             other.Contains(marker.revision);
-    });
+    const ArchiveLine* const parent = FindMarkedLine(contents.lines, line, timeline.record.parent);
     const auto at = CaughtUpAt(line, marker.revision);
-    if (parent == contents.lines.end() || !at) continue;
+    if (parent == nullptr || !at) continue;
     forks.push_back(
-        {&timeline, &line, parent->timeline, &*parent, marker.revision, marker.revision, *at});
+        {&timeline, &line, parent->timeline, parent, marker.revision, marker.revision, *at});
   }
 }
 
