@@ -128,6 +128,7 @@ Result<EarlierArchive> FindEarlierArchive(objectstore::ObjectStore& store,
     if (std::pair(line.last(), line.end()) < std::pair(earlier.last, earlier.end)) continue;
     earlier.last = line.last();
     earlier.end = line.end();
+    earlier.last_folder = sibling;
   }
   return earlier;
 }

@@ -62,6 +62,7 @@ struct EarlierArchive {
   std::vector<std::string> folders{};
   std::int64_t last = 0;  // 0: nothing
   snapshot::ArchiveTime end{};
+  std::string last_folder{};  // which has `last`
 };
 
 // Looks for the cluster's timeline in the other folders of its name. Errors: transient ones.

@@ -145,11 +145,20 @@ Result<std::optional<Entry>> Predecessor(objectstore::ObjectStore& store, const 
   return outdated ? std::optional<Entry>() : std::move(*found);
 }
 
+Result<StoredRevision> FindRevisionToReach(objectstore::ObjectStore& store,
+                                           const Manifest& manifest, const StoredTimeline& timeline,
+                                           const SaveOptions& options) {
+  if (const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline)))
+    return StoredRevision{newest->location, newest->manifest.revision};
+  if (!options.find_earlier_revision) return StoredRevision();
+  return options.find_earlier_revision(store, manifest);
+}
+
 // A member that lags behind, or that began anew, would become the newest backup, and retention
 // would delete the good ones. Raises the manifest's revision when the member only had to catch up.
-Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, const Entry& newest,
-                     Manifest& manifest) {
-  if (newest.manifest.revision <= manifest.revision) return {};
+Status CheckRevision(etcdclient::Client& client, const std::string& endpoint,
+                     const StoredRevision& newest, Manifest& manifest) {
+  if (newest.revision <= manifest.revision) return {};
   if (const auto caught_up = RevisionAfterRead(client, endpoint)) {
     // If the revision is still lower, the cluster went on without its last changes.
     manifest.revision = std::max(manifest.revision, *caught_up);
@@ -159,8 +168,8 @@ Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, co
   return Error{
       Code::kFailedPrecondition,
       "member " + member + " is at revision " + std::to_string(manifest.revision) +
-          ", and the newest backup of its cluster, " + newest.location + ", has revision " +
-          std::to_string(newest.manifest.revision) +
+          ", and the newest " + (newest.is_archive ? "archive" : "backup") + " of its cluster, " +
+          newest.location + ", has revision " + std::to_string(newest.revision) +
           ": the member lags behind, or the cluster has lost data. Try again with all members as "
           "--endpoints; if the cluster was rolled back on purpose, add --allow-lower-revision",
       backup_contract::kReasonClusterFailed};
@@ -270,8 +279,8 @@ Result<Saved> SaveFrom(etcdclient::Client& client, const Source& source,
   const StoredTimeline timeline = TRY(CurrentTimeline(store, FolderOf(manifest), options));
   manifest.timeline = timeline.id;
   if (!options.allow_lower_revision) {
-    const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline));
-    if (newest) TRY(CheckRevision(client, source.endpoint, *newest, manifest));
+    const StoredRevision newest = TRY(FindRevisionToReach(store, manifest, timeline, options));
+    TRY(CheckRevision(client, source.endpoint, newest, manifest));
   }
   if (options.is_final) {
     TRY(CheckBeforeClosing(store, FolderOf(manifest), options));

@@ -41,6 +41,13 @@ namespace quorate::backup::snapshot {
 // Is called while bytes are transferred. total 0: unknown.
 using Watcher = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
+// StoredRevision: the revision of a backup, or the last one of a folder's archive.
+struct StoredRevision {
+  std::string location{};
+  std::int64_t revision = 0;  // 0: there is none
+  bool is_archive = false;
+};
+
 struct SaveOptions {
   // The cluster, which determines the folder <namespace>/<name>/<uid>. Without a uid, the cluster's
   // id takes its place.
@@ -57,6 +64,9 @@ struct SaveOptions {
   int compression_level = codec::kCompressionLevel;
   codec::RateLimiter* limiter = nullptr;  // borrowed; null: as fast as possible
   bool allow_lower_revision = false;      // also store what is older than the newest backup
+  // What the first backup of a timeline is compared with; see archive/earlier_revision.h.
+  std::function<Result<StoredRevision>(objectstore::ObjectStore&, const Manifest&)>
+      find_earlier_revision{};
   // When the cluster last went on without some of its changes. Backups made before may have a
   // higher revision. Without `timelines`, it starts a timeline. nullopt: never.
   std::optional<std::chrono::system_clock::time_point> recovered_at{};

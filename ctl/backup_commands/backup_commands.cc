@@ -5,6 +5,7 @@
 #include "backup/archive/archive_orphans.h"
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/cluster_manifests.h"
+#include "backup/archive/earlier_revision.h"
 #include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
@@ -63,6 +64,7 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   backup::snapshot::SaveOptions options = flags.save;
   options.tool = std::string("quoratectl ") + QUORATE_VERSION;
+  options.find_earlier_revision = backup::archive::FindEarlierRevision;
   options.cpus = server::process::CountUsableCpus();
   options.memory_limit_bytes = server::process::ReadMemoryLimit();
   options.returns_to =

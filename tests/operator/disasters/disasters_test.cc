@@ -130,6 +130,28 @@ TEST(RecreationTest, TheArchiveComesBeforeALaggingMinority) {
   ExpectOutcomes(drill, {"re-creation: newest, from the store"});
 }
 
+TEST(RecreationTest, ABackupOfALaggingSurvivorDoesNotHideTheEarlierFolder) {
+  for (const bool archives : {true, false}) {
+    Drill drill(1, {.archives = archives});
+    drill.RestoreEarlierWrite();  // a new timeline gets a base backup in each folder
+    drill.Work(20);
+    drill.TakeBackup();
+    drill.DeleteAndApply({});
+    drill.LoseQuorum(12);  // while that backup starts
+    ExpectOutcomes(drill, {"quorum loss: newest, from the store"});
+  }
+}
+
+TEST(RecreationTest, ARecoveryFromAMinorityNeedsNoBaseBackup) {
+  Drill drill(1, {});
+  drill.Work(20);
+  drill.HoldBaseBackups(true);
+  drill.DeleteAndApply({.current_volumes = 0b001});
+  drill.Work(25);
+  drill.RecreateFromStore();
+  ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from the store"});
+}
+
 TEST(RecreationTest, ARehearsalIsNotTheNewestState) {
   for (const bool writes : {false, true}) {
     Drill drill(1, {.replicas = 1});
