@@ -1,6 +1,7 @@
 #include "backup/archive/fork_search.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <span>
 
@@ -90,6 +91,48 @@ std::int64_t LastCommonRevision(const ComparedHistory& archived, const ComparedH
   return common;
 }
 
+Result<std::vector<ArchiveLine>> ListEarlierLines(objectstore::ObjectStore& store,
+                                                  const std::string& folder,
+                                                  const std::string& timeline,
+                                                  std::uint64_t cluster, std::int64_t first) {
+  std::vector<ArchiveLine> found;
+  for (const std::string& sibling : TRY(ListSiblings(store, folder))) {
+    auto lines = ListLineEnds(store, sibling, cluster, first);
+    if (!lines.ok() && failure::IsTransient(lines.error())) return lines.error();
+    if (!lines.ok()) continue;
+    for (ArchiveLine& line : *lines) {
+      if ((line.label.empty() ? backup_contract::kInitialTimeline : line.label) == timeline)
+        found.push_back(std::move(line));
+    }
+  }
+  return found;
+}
+
+// Returns the last revision of a line that the cluster has too; 0: none.
+using FindCommon = std::function<Result<std::int64_t>(const ArchiveLine&)>;
+
+// A marker names no folder, so every line with its number and revision must have the same history.
+// Readers look in the cluster's own folder first.
+Result<std::optional<ForkMarker>> SearchOtherFolders(std::vector<ArchiveLine> lines,
+                                                     const std::vector<ArchiveLine>& own,
+                                                     const FindCommon& find_common) {
+  std::ranges::sort(lines, std::greater(), &ArchiveLine::last);
+  ForkMarker fork{};
+  std::vector<std::pair<const ArchiveLine*, std::int64_t>> compared;
+  for (const ArchiveLine& line : lines) {
+    if (line.last() < fork.revision) break;
+    const std::int64_t common = TRY(find_common(line));
+    compared.emplace_back(&line, common);
+    if (common > fork.revision) fork = {common, line.line, {}};
+  }
+  for (const ArchiveLine& line : own) compared.emplace_back(&line, 0);
+  const bool is_ambiguous = std::ranges::any_of(compared, [&](const auto& one) {
+    const auto& [line, common] = one;
+    return line->line == fork.line && line->Contains(fork.revision) && common < fork.revision;
+  });
+  return fork.revision == 0 || is_ambiguous ? std::optional<ForkMarker>() : fork;
+}
+
 }  // namespace
 
 Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
@@ -110,31 +153,25 @@ Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
   };
   if (std::ranges::any_of(lines, is_marked)) return fork;
   std::erase_if(lines, [&](const ArchiveLine& line) { return line.timeline == live.id; });
-  const auto find_common = [&](const ArchiveLine& line) -> Result<std::int64_t> {
+  const FindCommon find_common = [&](const ArchiveLine& line) -> Result<std::int64_t> {
     const std::int64_t last = std::min(line.last(), state.revision);
-    if (last <= (fork ? fork->revision : 0)) return 0;
     const ComparedHistory archived = TRY(ReadArchivedEnd(store, line, last, find_key, sealed_only));
     if (archived.empty()) return 0;
     const auto served =
         ReadClusterHistory(member, state, archived.begin()->first, archived.rbegin()->first);
-    const std::int64_t common = served.ok() ? LastCommonRevision(archived, *served) : 0;
-    return common > (fork ? fork->revision : 0) ? common : 0;
+    return served.ok() ? LastCommonRevision(archived, *served) : 0;
   };
-  const snapshot::ArchiveTime at = std::max(state.at, live.start);
   for (const ArchiveLine& line : lines) {
-    if (const std::int64_t common = TRY(find_common(line)))
-      fork = ForkMarker{common, line.line, at};
+    const std::int64_t best = fork ? fork->revision : 0;
+    if (std::min(line.last(), state.revision) <= best) continue;
+    const std::int64_t common = TRY(find_common(line));
+    if (common > best) fork = ForkMarker{common, line.line, {}};
   }
-  if (fork || parent_timeline.empty()) return fork;
-  const EarlierArchive earlier = TRY(FindEarlierArchive(store, folder, parent_timeline, state));
-  for (const std::string& sibling : earlier.folders) {
-    const auto ends = TRY(ListLineEnds(store, sibling, state.cluster, first));
-    const std::int64_t common = ends.empty() ? 0 : TRY(find_common(ends.front()));
-    // The marker names no folder, and readers look in their own first.
-    const auto has_other = [&](const ArchiveLine& own) { return own.Contains(common); };
-    if (common != 0 && std::ranges::none_of(lines, has_other))
-      fork = ForkMarker{common, ends.front().line, at};
+  if (!fork && !parent_timeline.empty()) {
+    auto earlier = TRY(ListEarlierLines(store, folder, parent_timeline, state.cluster, first));
+    fork = TRY(SearchOtherFolders(std::move(earlier), lines, find_common));
   }
+  if (fork) fork->at = std::max(state.at, live.start);
   return fork;
 }
 

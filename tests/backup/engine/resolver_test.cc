@@ -277,6 +277,39 @@ TEST_F(ResolverTest, FindsTheForkOfARecoveryAndOfAnUndoInTheData) {
   EXPECT_EQ(world_.Restore({.newest = true}, base_).revision, 1);
 }
 
+TEST_F(ResolverTest, FindsTheForkOfARecoveryInAnyEarlierFolder) {
+  world_.options.cluster_uid = "v";
+  Archive(3);
+  world_.options.cluster_uid = "w";
+  world_.clock.Advance(std::chrono::seconds(4));
+  world_.cluster.Recover(8);
+  world_.Announce();
+  Archive(2);
+  ExpectNewestIsRestored("ns/db/w");
+}
+
+TEST_F(ResolverTest, MarksNoForkThatTwoEarlierFoldersHaveWithDifferentWrites) {
+  ModelCluster outdated(world_.clock);
+  ModelCluster original(world_.clock);
+  outdated.Inherit(world_.cluster, 0, true, 0);
+  Archive(3);
+  original.Inherit(world_.cluster, 0, true, 0);
+  world_.cluster.Inherit(outdated, 0, true, 0);
+  world_.options.cluster_uid = "v";
+  world_.Play({[] {},
+               [&] {
+                 world_.cluster.Write({{"other", "1"}});
+               },
+               [&] { world_.Write(5); }, [] {}});
+  world_.cluster.Inherit(original, 0, true, 0);
+  world_.options.cluster_uid = "w";
+  world_.clock.Advance(std::chrono::seconds(4));
+  world_.cluster.Recover(12);
+  world_.Announce();
+  Archive(0);
+  for (const auto& [key, bytes] : world_.bucket.objects) EXPECT_THAT(key, Not(HasSubstr("/fork-")));
+}
+
 TEST_F(ResolverTest, OffersTheForkOfARecoveryIfTheNextSegmentIsDamaged) {
   world_.clock.Advance(std::chrono::seconds(4));
   world_.cluster.Recover(6);
