@@ -12,7 +12,6 @@
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
-#include "operator/controllers/backup/job_pod.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
@@ -79,16 +78,18 @@ std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
   return newest->spec.store_ref;
 }
 
-// The safety backup of a restore never has a copy, so it does not tell.
-std::optional<api::LocalRef> CopyStoreForBase(const api::EtcdCluster& cluster,
+// A store that has copies must learn of a new timeline, or a restore from it reuses revisions.
+std::optional<api::LocalRef> CopyStoreForBase(const BaseBackupInput& input,
                                               const api::LocalRef& store,
                                               const std::vector<EtcdBackup>& newest_first) {
-  if (cluster.spec.archive) return cluster.spec.archive->copy_store_ref;
-  const auto newest = std::ranges::find_if(newest_first, [&](const EtcdBackup& backup) {
-    return MayBeRestored(backup) && backup.spec.store_ref == store &&
-           !backup.meta.annotations.contains(kAnnotationMadeFor);
-  });
-  return newest == newest_first.end() ? std::nullopt : newest->spec.copy_store_ref;
+  if (input.cluster.spec.archive) return input.cluster.spec.archive->copy_store_ref;
+  for (const EtcdBackup& backup : newest_first) {
+    const std::optional<api::LocalRef>& copy = backup.spec.copy_store_ref;
+    if (!copy || !MayBeRestored(backup) || backup.spec.store_ref != store) continue;
+    const auto is_named = [&](const auto& one) { return one.meta.name == copy->name; };
+    if (std::ranges::any_of(input.stores, is_named)) return copy;
+  }
+  return std::nullopt;
 }
 
 // `current`: the backups of the current timeline in the store, newest first.
@@ -161,7 +162,7 @@ EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& sto
                         {std::string(model::kLabelBaseBackup), cluster.meta.name}};
   backup.spec.cluster_ref.name = cluster.meta.name;
   backup.spec.store_ref = store;
-  backup.spec.copy_store_ref = CopyStoreForBase(cluster, store, newest_first);
+  backup.spec.copy_store_ref = CopyStoreForBase(input, store, newest_first);
   backup.spec.verify = api::VerifyMode::kRestore;
   backup.spec.deletion_policy = api::Reclaim::kDelete;
   return backup;

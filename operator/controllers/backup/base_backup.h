@@ -29,7 +29,7 @@ struct BaseBackupInput {
   // When the archive last had no base backup, or may have had none; nullopt if it has one.
   std::optional<api::Time> archive_lacked_base;
   api::Time now;
-  std::vector<api::EtcdBackupStore> stores{};  // those of the backups
+  std::vector<api::EtcdBackupStore> stores{};  // those of the backups and their copies
 };
 
 struct BaseBackupDecision {

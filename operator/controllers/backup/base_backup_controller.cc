@@ -80,7 +80,8 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   const auto is_used = [&](const Json& store) {
     const std::string name = kube::Name(store);
     return std::ranges::any_of(input.backups, [&](const api::EtcdBackup& backup) {
-      return backup.spec.store_ref.name == name;
+      return backup.spec.store_ref.name == name ||
+             backup.spec.copy_store_ref == api::LocalRef{name};
     });
   };
   input.stores = TRY(ListObjects<api::EtcdBackupStore>(

@@ -7,7 +7,6 @@
 #include <string>
 
 #include "operator/api/names.h"
-#include "operator/controllers/backup/job_pod.h"
 #include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/api/history_edits.h"
@@ -92,13 +91,13 @@ TEST_F(BaseBackupTest, WithoutAnArchiveTheSecondStoreLearnsOfANewTimeline) {
   input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
   Pass(1);
   BackUpByHand("safety");
-  input_.backups.back().meta.annotations[backup::kAnnotationMadeFor] = "r";
+  input_.stores.emplace_back().meta.name = "far";
   Branch();
   ASSERT_TRUE(Reconcile());
   EXPECT_EQ(input_.backups.back().spec.copy_store_ref, api::LocalRef{"far"});
   End(api::BackupPhase::kCompleted);
   Pass(60);
-  BackUpByHand("without-a-copy");
+  input_.stores.clear();
   Branch();
   ASSERT_TRUE(Reconcile());
   EXPECT_FALSE(input_.backups.back().spec.copy_store_ref);
