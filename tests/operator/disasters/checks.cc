@@ -109,7 +109,10 @@ void Drill::AwaitService() {
     if (ApproveFirstChoice() || is_restoring || !model_.store_reachable() ||
         scene().Condition("Stalled") != "True")
       last_activity = clock.Now();
-    if (clock.Now() - last_activity > std::chrono::minutes(3)) CheckDeadEnd();
+    if (clock.Now() - last_activity > std::chrono::minutes(3)) {
+      if (!NameSecondStoreAsSource()) CheckDeadEnd();
+      last_activity = clock.Now();
+    }
     if (clock.Now() - begin > std::chrono::hours(1))
       Fail("the " + expected_.event + " does not end");
   }
@@ -223,6 +226,21 @@ void Drill::CauseMishap() {
   if (random_.Chance(40)) CrashOperator();
   if (random_.Chance(25)) ReplaceCluster();
   if (random_.Chance(3)) DisconnectStore(5 + random_.Below(60));
+}
+
+// The operator reads another cluster's folder only in the store that spec.bootstrap names.
+bool Drill::NameSecondStoreAsSource() {
+  const Json cluster = scene().Cluster();
+  if (kube::Text(cluster, "/spec/bootstrap/restore/storeRef/name") != kFirstStore ||
+      kube::Text(cluster, "/spec/bootstrap/restore/path") == site_->folder() ||
+      !kube::Text(cluster, "/status/message")
+           .ends_with("another source in spec.bootstrap.restore") ||
+      !model_.FindNewestRestorable(last_write_, kSecondStore))
+    return false;
+  Count("another source");
+  scene().ChangeSpec(
+      [](Json& live) { live["bootstrap"]["restore"]["storeRef"] = RefTo(kSecondStore); });
+  return true;
 }
 
 // The cluster is stalled and offers no choice.

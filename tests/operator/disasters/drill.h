@@ -190,6 +190,7 @@ class Drill {
   void CheckNewDatabase();
   void CheckPasswords();
   void CheckStoredManifests(const Manifests& stored);
+  bool NameSecondStoreAsSource();  // returns whether the status has asked for that
   void CheckDeadEnd();
 
   void Log(const std::string& text);
