@@ -97,8 +97,12 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   for (const RecoveryRange& range : FindRecoveryRanges(contents)) newest.ends.push_back({range});
   for (const Trace& tip : lineage.tips) {
     const backup_contract::Position position = PositionOf(newest.records, tip);
-    for (RangeEnd& end : newest.ends)
-      end.last_kept = std::max(end.last_kept, LastKept(contents, tip, position, end.range));
+    for (RangeEnd& end : newest.ends) {
+      // What a side has abandoned is no state of that side, even if a copy still has it.
+      const std::string& folder = end.range.folder;
+      if (folder == tip.folder || std::ranges::count(lineage.tips, folder, &Trace::folder) == 0)
+        end.last_kept = std::max(end.last_kept, LastKept(contents, tip, position, end.range));
+    }
   }
   const auto tip_of = [&](const RangeEnd& end) -> const Trace& {
     const auto own = std::ranges::find(lineage.tips, end.range.folder, &Trace::folder);

@@ -211,6 +211,23 @@ TEST_F(LineageTest, IfBothSidesWentOnTheUserChoosesOnce) {
   family_.ExpectNewest({&family_.Restore(production_)});
 }
 
+TEST_F(LineageTest, WhatASideHasAbandonedStaysSoAlthoughItsCopyHasIt) {
+  family_.RestoreInPlace(production_, true);
+  family_.Write(production_);
+  family_.RestoreInPlace(production_, true);
+  family_.Write(family_.Restore(production_));
+  production_.world.cluster.Undo(0);
+  production_.world.Announce();
+  family_.Write(production_);
+  const archive::NewestStates newest = archive::ResolveNewest(
+      archive::ReadCatalog(family_.shared.store, "ns/db", {}).value(), family_.shared.Now());
+  ASSERT_EQ(newest.sides.size(), 2U);
+  const auto end = std::ranges::find(
+      newest.ends, "t1", [](const archive::RangeEnd& one) { return one.range.timeline; });
+  ASSERT_NE(end, newest.ends.end());
+  EXPECT_TRUE(end->abandoned());
+}
+
 TEST_F(LineageTest, RevisionsShowThatAParentWentOnIfTheClockOfItsCopyIsAhead) {
   Relative& rehearsal = family_.Restore(production_, true, "ns", std::chrono::hours(5));
   family_.Write(production_);
