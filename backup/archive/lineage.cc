@@ -112,8 +112,9 @@ bool WasCopiedAt(const ClusterFacts& copy, const ClusterFacts& parent, const Rec
 bool RanOnAfter(const ClusterFacts& other, const ClusterFacts& child, const RecordedFork& fork) {
   const backup_contract::Timeline& record = fork.record;
   // A restore starts a margin above every revision in its store, so a higher one came later,
-  // whatever the clocks said.
-  if (!fork.is_from_other_store && record.start_revision > kRestoreRevisionMargin &&
+  // whatever the clocks said. A recovery starts at its branch revision.
+  if (!fork.is_from_other_store &&
+      record.start_revision > std::max(kRestoreRevisionMargin, record.branch_revision) &&
       other.highest >
           std::max(record.start_revision - kRestoreRevisionMargin, record.branch_revision))
     return true;
