@@ -312,7 +312,14 @@ void InsertAdoptions(const View& view, Candidates& all) {
         NoteObstacle(answer, adoption);
       }
     }
-    if (is_behind || set.IsOutdated()) place = std::ssize(all);
+    if (is_behind || set.IsOutdated()) {
+      // If the newer data cannot be restored, current PVCs have all that the restores would give.
+      const auto has_all_of = [&](const Candidate& other) {
+        return is_current && other.choice.action == ChoiceAction::kRestore &&
+               Contains(adoption.position, other.position);
+      };
+      place = std::find_if_not(all.rbegin(), all.rend() - place, has_all_of).base() - all.begin();
+    }
     all.insert(all.begin() + place++, std::move(adoption));
   }
 }

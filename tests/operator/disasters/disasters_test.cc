@@ -152,6 +152,28 @@ TEST(RecreationTest, ARecoveryFromAMinorityNeedsNoBaseBackup) {
   ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from the store"});
 }
 
+TEST(RecreationTest, ARecoveryOfALaggingMinorityReplacesTheEarlierFolder) {
+  Drill drill(1, {});
+  drill.RestoreEarlierWrite();  // the revisions are now as high as only a restore makes them
+  drill.Work(25);
+  drill.DeleteAndApply(
+      {.current_volumes = 0b001, .old_volumes = 0, .survivor_lag = 3, .outage_seconds = 20});
+  drill.Work(45);
+  drill.RecreateFromStore();
+  ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from the store"});
+  EXPECT_FALSE(drill.outcomes().contains("choice: Restore")) << drill.log();
+}
+
+TEST(RecreationTest, VolumesComeBeforeARestoreOfTheirSourceThatTheyContain) {
+  Drill drill(1, {.replicas = 1});
+  drill.Work(40);
+  drill.DamageNewestSegment();
+  drill.SwitchToCopy(false);
+  drill.Work(15);
+  drill.DeleteAndApply({});
+  ExpectOutcomes(drill, {"choice: Adopt", "re-creation: resumed"});
+}
+
 TEST(RecreationTest, ARehearsalIsNotTheNewestState) {
   for (const bool writes : {false, true}) {
     Drill drill(1, {.replicas = 1});

@@ -139,6 +139,7 @@ class Drill {
     kube::Json manifest_of_peer;       // from before it handed over; null if it has not
     std::string source_folder;         // that Git names in spec.bootstrap
     std::string handover;              // likewise
+    bool source_has_more = false;      // than the restore from source_folder gave
     std::string shared_folder;         // that both sides of an earlier handover had
   };
   struct Rehearsal {

@@ -142,7 +142,8 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   const bool is_complete = std::ssize(current) >= kube::Number(spec(), "/replicas");
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
   ExpectNewest("re-creation");
-  expected_.needs_no_approval = is_complete && rehearsals_.empty();
+  // Volumes that lack writes of their stopped source may be those of a trial move.
+  expected_.needs_no_approval = is_complete && rehearsals_.empty() && !planned_.source_has_more;
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
   Recreate(GitWithSource(kFirstStore));
 }
@@ -203,7 +204,9 @@ void Drill::SwitchToCopy(bool old_cluster_runs) {
   Log("* moving to " + site_->folder() + (old_cluster_runs ? " beside the old cluster" : ""));
   acknowledged_.clear();
   ExpectNewest("move");
+  const WriteId last_of_source = last_write_;
   Recreate(GitWithSource(kFirstStore));
+  planned_.source_has_more = !model_.Includes(last_write_, last_of_source);
 }
 
 Json Drill::Resolve(const std::string& folder) {
