@@ -1,17 +1,12 @@
 // The newest state of a store, across forks, damage and re-created clusters.
 #include <gmock/gmock.h>
 
-#include <sstream>
-
 #include "backup/archive/cluster_manifests.h"
-#include "backup/objectstore/directory_store.h"
 #include "backup/restore/deleted_accounts.h"
 #include "backup/restore/restore.h"
 #include "backup/snapshot/object_names.h"
-#include "ctl/backup_commands/commands.h"
-#include "ctl/cli/session.h"
-#include "tests/backup/engine/backup_world.h"
 #include "tests/backup/engine/no_progress.h"
+#include "tests/backup/engine/resolver_fixture.h"
 #include "tests/sim/disk.h"
 
 namespace quorate::backup {
@@ -20,72 +15,6 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
-
-class ResolverTest : public testing::Test {
- protected:
-  // A backup of revision 1, and segments with 2 to 4, 5 to 7 and 8 to 10.
-  void SetUp() override {
-    base_ = world_.Backup();
-    for (int i = 0; i < 3; ++i) Archive(3);
-  }
-  void Archive(int revisions) {
-    world_.Play({[] {}, [&] { world_.Write(revisions); }, [] {}});
-  }
-  void RestoreTo(std::int64_t revision, std::size_t era = 0) {
-    world_.clock.Advance(std::chrono::seconds(4));
-    world_.cluster.Restore(era, revision, base_);
-    world_.Announce();
-  }
-  std::string& SegmentFrom(std::int64_t first) {
-    return world_.bucket.objects
-        .lower_bound("ns/db/u/archive/c0-1/" + snapshot::RevisionText(first))
-        ->second;
-  }
-  void ExpectNewestIsRestored(const std::string& folder = "ns/db") {
-    const Era& live = world_.cluster.current();
-    const backup_contract::Resolution resolved = world_.Resolve({}, folder);
-    ASSERT_FALSE(resolved.obstacle) << FormatResolution(resolved);
-    for (const Outcome& outcome :
-         {world_.Restore({.newest = true}, folder), world_.RestorePoint(resolved.points.at(0))}) {
-      EXPECT_EQ(outcome.revision, live.revision()) << outcome.message;
-      EXPECT_EQ(outcome.state, live.StateAt(live.revision()));
-    }
-  }
-  std::string Obstacle(const archive::RestoreTarget& target = {}) {
-    const auto obstacle = world_.Resolve(target, "ns/db").obstacle;
-    return obstacle ? obstacle->reason + ": " + obstacle->message : "";
-  }
-  // Runs `quoratectl backup` on a copy of the bucket, and returns its output and its report.
-  std::string Command(std::vector<std::string> words) {
-    sim::Disk disk(1);
-    objectstore::DirectoryStore store(disk, "/store");
-    for (const auto& [key, bytes] : world_.bucket.objects) store.Put(key, bytes).value();
-    std::stringstream out;
-    const auto environment = [this](const std::string& name) {
-      return variables_.contains(name) ? std::optional(variables_.at(name)) : std::nullopt;
-    };
-    ctl::cli::Session session({world_.clock,
-                               disk,
-                               out,
-                               out,
-                               out,
-                               false,
-                               {},
-                               {},
-                               environment,
-                               [](std::chrono::milliseconds) { return false; }},
-                              "quoratectl");
-    const ctl::cli::Command program{.commands = {ctl::backup_commands::BackupCommands()}};
-    words.insert(words.begin(), "backup");
-    words.insert(words.end(), {"--store=dir:///store", "--termination-log=/report"});
-    ctl::cli::ParseCommandLine(program, words)->path.back()->run(session);
-    return out.str() + io::ReadFile(disk, "/report").value();
-  }
-
-  BackupWorld world_;
-  std::string base_;
-  std::map<std::string, std::string> variables_;
-};
 
 TEST_F(ResolverTest, ANewTimelineIsRestorableFromItsFirstWriteWithoutABaseBackup) {
   world_.Backup();  // the safety backup
@@ -255,74 +184,6 @@ TEST_F(ResolverTest, PositionsHaveWhatTheRecordsLeaveOut) {
   EXPECT_THAT(Command({"restore", "ns/db", "--newest"}), HasSubstr(R"("clusterId":"c2")"));
 }
 
-TEST_F(ResolverTest, FindsTheForkOfARecoveryAndOfAnUndoInTheData) {
-  const auto branch = [&](const BackupWorld::Step& step) {
-    world_.clock.Advance(std::chrono::seconds(4));
-    step();
-    world_.Announce();
-    world_.Write(5);
-    Archive(1);
-  };
-  branch([&] { world_.cluster.Recover(6); });
-  ExpectNewestIsRestored();
-  branch([&] { world_.cluster.Undo(0); });
-  ExpectNewestIsRestored();
-  branch([&] {
-    world_.cluster.Recover(12);
-    world_.cluster.Compact(12);
-  });
-  EXPECT_THAT(Obstacle(),
-              HasSubstr("BackupNotFound: the newest state, revision 18 of timeline t3"));
-  EXPECT_THAT(world_.Restore({.newest = true}).message, HasSubstr("has abandoned"));
-  EXPECT_EQ(world_.Restore({.newest = true}, base_).revision, 1);
-}
-
-TEST_F(ResolverTest, FindsTheForkOfARecoveryInAnyEarlierFolder) {
-  world_.options.cluster_uid = "v";
-  Archive(3);
-  world_.options.cluster_uid = "w";
-  world_.clock.Advance(std::chrono::seconds(4));
-  world_.cluster.Recover(8);
-  world_.Announce();
-  Archive(2);
-  ExpectNewestIsRestored("ns/db/w");
-}
-
-TEST_F(ResolverTest, MarksNoForkThatTwoEarlierFoldersHaveWithDifferentWrites) {
-  ModelCluster outdated(world_.clock);
-  ModelCluster original(world_.clock);
-  outdated.Inherit(world_.cluster, 0, true, 0);
-  Archive(3);
-  original.Inherit(world_.cluster, 0, true, 0);
-  world_.cluster.Inherit(outdated, 0, true, 0);
-  world_.options.cluster_uid = "v";
-  world_.Play({[] {},
-               [&] {
-                 world_.cluster.Write({{"other", "1"}});
-               },
-               [&] { world_.Write(5); }, [] {}});
-  world_.cluster.Inherit(original, 0, true, 0);
-  world_.options.cluster_uid = "w";
-  world_.clock.Advance(std::chrono::seconds(4));
-  world_.cluster.Recover(12);
-  world_.Announce();
-  Archive(0);
-  for (const auto& [key, bytes] : world_.bucket.objects) EXPECT_THAT(key, Not(HasSubstr("/fork-")));
-}
-
-TEST_F(ResolverTest, OffersTheForkOfARecoveryIfTheNextSegmentIsDamaged) {
-  world_.clock.Advance(std::chrono::seconds(4));
-  world_.cluster.Recover(6);
-  world_.Announce();
-  Archive(2);
-  world_.bucket.objects.lower_bound("ns/db/u/archive/c0-2/")->second = "junk";
-  EXPECT_THAT(world_.Restore({.newest = true}).message, HasSubstr("is 6 of timeline t1"));
-  const backup_contract::RestorePoint point = world_.Resolve().points.at(0);
-  EXPECT_FALSE(point.abandoned);
-  EXPECT_EQ(world_.RestorePoint(point).state, world_.cluster.current().StateAt(6));
-}
-
-// The search ended at --limit, and recommended undoing an earlier, intended deletion.
 TEST_F(ResolverTest, ChangesListsTheNewestRevisionsAndRecommendsFromTheWholeRange) {
   for (const char* value : {"v", ""}) {
     world_.cluster.Write({{"/token/1", value}, {"/token/2", value}});
