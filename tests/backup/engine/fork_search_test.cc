@@ -76,6 +76,5 @@ TEST_F(ResolverTest, OffersTheForkOfARecoveryIfTheNextSegmentIsDamaged) {
   EXPECT_EQ(world_.RestorePoint(point).state, world_.cluster.current().StateAt(6));
 }
 
-// The search ended at --limit, and recommended undoing an earlier, intended deletion.
 }  // namespace
 }  // namespace quorate::backup

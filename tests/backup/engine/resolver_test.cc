@@ -184,6 +184,7 @@ TEST_F(ResolverTest, PositionsHaveWhatTheRecordsLeaveOut) {
   EXPECT_THAT(Command({"restore", "ns/db", "--newest"}), HasSubstr(R"("clusterId":"c2")"));
 }
 
+// The search ended at --limit, and recommended undoing an earlier, intended deletion.
 TEST_F(ResolverTest, ChangesListsTheNewestRevisionsAndRecommendsFromTheWholeRange) {
   for (const char* value : {"v", ""}) {
     world_.cluster.Write({{"/token/1", value}, {"/token/2", value}});
