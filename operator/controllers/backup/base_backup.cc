@@ -12,6 +12,7 @@
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
@@ -78,16 +79,26 @@ std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
   return newest->spec.store_ref;
 }
 
-// A store that has copies must learn of a new timeline, or a restore from it reuses revisions.
+// A store that still gets copies must learn of a new timeline, or a restore from it reuses
+// revisions. One that only keeps old copies must not get the current data.
 std::optional<api::LocalRef> CopyStoreForBase(const BaseBackupInput& input,
                                               const api::LocalRef& store,
                                               const std::vector<EtcdBackup>& newest_first) {
   if (input.cluster.spec.archive) return input.cluster.spec.archive->copy_store_ref;
-  for (const EtcdBackup& backup : newest_first) {
-    const std::optional<api::LocalRef>& copy = backup.spec.copy_store_ref;
-    if (!copy || !MayBeRestored(backup) || backup.spec.store_ref != store) continue;
+  const auto exists = [&](const std::optional<api::LocalRef>& copy) {
     const auto is_named = [&](const auto& one) { return one.meta.name == copy->name; };
-    if (std::ranges::any_of(input.stores, is_named)) return copy;
+    return copy && std::ranges::any_of(input.stores, is_named);
+  };
+  // The safety backup of a restore cannot have a copy, so it does not count.
+  const auto newest = std::ranges::find_if(newest_first, [&](const EtcdBackup& backup) {
+    return MayBeRestored(backup) && backup.spec.store_ref == store &&
+           !backup.meta.annotations.contains(kAnnotationMadeFor);
+  });
+  if (newest != newest_first.end() && exists(newest->spec.copy_store_ref))
+    return newest->spec.copy_store_ref;
+  for (const api::EtcdBackupSchedule& schedule : input.schedules) {
+    if (schedule.spec.store_ref == store && exists(schedule.spec.copy_store_ref))
+      return schedule.spec.copy_store_ref;
   }
   return std::nullopt;
 }

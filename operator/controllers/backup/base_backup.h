@@ -29,7 +29,8 @@ struct BaseBackupInput {
   // When the archive last had no base backup, or may have had none; nullopt if it has one.
   std::optional<api::Time> archive_lacked_base;
   api::Time now;
-  std::vector<api::EtcdBackupStore> stores{};  // those of the backups and their copies
+  std::vector<api::EtcdBackupSchedule> schedules{};  // those that select it
+  std::vector<api::EtcdBackupStore> stores{};        // those that the backups and schedules name
 };
 
 struct BaseBackupDecision {

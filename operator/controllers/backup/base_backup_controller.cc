@@ -10,6 +10,7 @@
 #include "operator/api/names.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/backup/needed_backups.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
@@ -77,12 +78,14 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   input.cluster = *cluster;
   input.now = context_.Now();
   input.backups = TRY(ListRelevantBackups(context_.cached, *cluster));
+  input.schedules = TRY(ListSchedulesOf(context_.cached, *cluster));
   const auto is_used = [&](const Json& store) {
-    const std::string name = kube::Name(store);
-    return std::ranges::any_of(input.backups, [&](const api::EtcdBackup& backup) {
-      return backup.spec.store_ref.name == name ||
-             backup.spec.copy_store_ref == api::LocalRef{name};
-    });
+    const api::LocalRef named{kube::Name(store)};
+    const auto names_it = [&](const auto& user) {
+      return user.spec.store_ref == named || user.spec.copy_store_ref == named;
+    };
+    return std::ranges::any_of(input.backups, names_it) ||
+           std::ranges::any_of(input.schedules, names_it);
   };
   input.stores = TRY(ListObjects<api::EtcdBackupStore>(
       context_.cached, resources::kEtcdBackupStores, ref.ns, is_used));

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operator/api/names.h"
+#include "operator/controllers/backup/job_pod.h"
 #include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/api/history_edits.h"
@@ -91,6 +92,7 @@ TEST_F(BaseBackupTest, WithoutAnArchiveTheSecondStoreLearnsOfANewTimeline) {
   input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
   Pass(1);
   BackUpByHand("safety");
+  input_.backups.back().meta.annotations[backup::kAnnotationMadeFor] = "r";
   input_.stores.emplace_back().meta.name = "far";
   Branch();
   ASSERT_TRUE(Reconcile());
@@ -98,6 +100,17 @@ TEST_F(BaseBackupTest, WithoutAnArchiveTheSecondStoreLearnsOfANewTimeline) {
   End(api::BackupPhase::kCompleted);
   Pass(60);
   input_.stores.clear();
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  EXPECT_FALSE(input_.backups.back().spec.copy_store_ref);
+}
+
+TEST_F(BaseBackupTest, AStoreThatOnlyKeepsOldCopiesGetsNoBaseBackup) {
+  input_.stores.emplace_back().meta.name = "far";
+  BackUpByHand("monday");
+  input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
+  Pass(1);
+  BackUpByHand("tuesday");
   Branch();
   ASSERT_TRUE(Reconcile());
   EXPECT_FALSE(input_.backups.back().spec.copy_store_ref);

@@ -106,6 +106,22 @@ TEST_F(RestorableTest, EncryptionWithdrawsTheWordAndIsFollowedByOneBackup) {
   EXPECT_EQ(Of("b", "verification/phase"), "Passed");
 }
 
+TEST_F(RestorableTest, ABaseBackupIsCopiedWhereAScheduleOfItsStoreCopies) {
+  Create(resources::kEtcdBackupStores, "far", R"({"spec":{"pvc":{"claimName":"far"}}})");
+  Create(resources::kEtcdBackupStores, "other", R"({"spec":{"pvc":{"claimName":"other"}}})");
+  Create(resources::kEtcdBackupSchedules, "m", R"({"spec":{"clusterRef":{"name":"a"},
+      "storeRef":{"name":"far"},"copyStoreRef":{"name":"other"},"schedule":"0 3 * * *"}})");
+  Create(resources::kEtcdBackupSchedules, "n", R"({"spec":{"clusterRef":{"name":"a"},
+      "storeRef":{"name":"s"},"copyStoreRef":{"name":"far"},"schedule":"0 3 * * *"}})");
+  TakeVerified();
+  Encrypt();
+  ASSERT_TRUE(TakesBaseBackup());
+  for (const api::EtcdBackup& backup : Backups()) {
+    if (backup.meta.name == "b") continue;
+    EXPECT_EQ(backup.spec.copy_store_ref, api::LocalRef{"far"});
+  }
+}
+
 TEST_F(RestorableTest, EveryWayToLoseTheKeyWithdrawsTheWord) {
   Encrypt();
   TakeVerified();
