@@ -97,6 +97,7 @@ std::optional<api::LocalRef> CopyStoreForBase(const BaseBackupInput& input,
   if (newest != newest_first.end() && exists(newest->spec.copy_store_ref))
     return newest->spec.copy_store_ref;
   for (const api::EtcdBackupSchedule& schedule : input.schedules) {
+    if (schedule.spec.suspend || schedule.meta.deleted) continue;
     if (schedule.spec.store_ref == store && exists(schedule.spec.copy_store_ref))
       return schedule.spec.copy_store_ref;
   }

@@ -111,6 +111,10 @@ TEST_F(BaseBackupTest, AStoreThatOnlyKeepsOldCopiesGetsNoBaseBackup) {
   input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
   Pass(1);
   BackUpByHand("tuesday");
+  api::EtcdBackupSchedule& offsite = input_.schedules.emplace_back();
+  offsite.spec.store_ref.name = "s";
+  offsite.spec.copy_store_ref = api::LocalRef{"far"};
+  offsite.spec.suspend = true;
   Branch();
   ASSERT_TRUE(Reconcile());
   EXPECT_FALSE(input_.backups.back().spec.copy_store_ref);
