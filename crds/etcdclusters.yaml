@@ -1265,7 +1265,7 @@ spec:
                   type: object
                   description: >-
                     Where the initial data comes from. If unset, the cluster starts empty. Once the cluster is formed,
-                    adopt and restore have no effect and can be removed.
+                    adopt and restore have no effect and can be removed. For production, set continueFrom.
                   x-kubernetes-validations:
                     - rule: >-
                         !has(self.handover) || (has(self.restore) && has(self.restore.storeRef)
@@ -1273,7 +1273,41 @@ spec:
                       message: >-
                         bootstrap.handover requires restore with storeRef, the NAMESPACE/NAME of the source as path, and
                         newest; add them
+                    - rule: >-
+                        !has(self.continueFrom) || (!has(self.restore) && !has(self.migrateFrom)
+                        && (!has(self.adopt) || self.adopt))
+                      message: 'bootstrap.continueFrom excludes restore, migrateFrom and adopt: false; remove one'
                   properties:
+                    continueFrom:
+                      title: ContinueSpec
+                      type: object
+                      description: >-
+                        Makes the cluster the continuation of its folder in a backup store, so that one manifest serves
+                        for the first installation and for every re-creation. The cluster takes the newest copy of its
+                        data, from PVCs or from a store. It waits for an approval if the copies have diverged or a store
+                        cannot be read, and starts empty only if there is no copy.
+                      required:
+                        - storeRef
+                      properties:
+                        storeRef:
+                          title: LocalRef
+                          type: object
+                          description: The EtcdBackupStore that has the cluster's backups.
+                          required:
+                            - name
+                          properties:
+                            name:
+                              type: string
+                              description: Name of the object, in the same namespace.
+                              minLength: 1
+                              maxLength: 253
+                        path:
+                          type: string
+                          description: >-
+                            The NAMESPACE/NAME of another cluster whose data this one continues, as after a change of
+                            namespace. The cluster's own folder always counts too.
+                          maxLength: 317
+                          pattern: ^[a-z0-9][-a-z0-9]*/[a-z0-9][-a-z0-9.]*$
                     restore:  # cpp: unchecked
                       title: RestoreSpec
                       type: object

@@ -120,6 +120,10 @@ void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap)
              "spec.bootstrap",
              "bootstrap.handover requires restore with storeRef, the NAMESPACE/NAME of the source "
              "as path, and newest; add them");
+  check.That(!bootstrap || !bootstrap->continue_from ||
+                 (!bootstrap->restore && !bootstrap->migrate_from && bootstrap->adopt != false),
+             "spec.bootstrap",
+             "bootstrap.continueFrom excludes restore, migrateFrom and adopt: false; remove one");
   if (!bootstrap || !bootstrap->restore) return;
   const RestoreSpec& restore = *bootstrap->restore;
   check.That(

@@ -125,6 +125,10 @@ void AppendClusterCases(std::vector<Violations>& out) {
               [](EtcdCluster& c) { c.spec.bootstrap.emplace().migrate_from.emplace(); }),
           OfClusterChange([](EtcdCluster& c) { c.spec.bootstrap.emplace().handover = "spring"; }),
           OfCluster([](ClusterSpec& s) { s.bootstrap.emplace().handover = "spring"; }),
+          OfCluster([](ClusterSpec& s) {
+            s.bootstrap.emplace().continue_from = ContinueSpec{{"s"}};
+            s.bootstrap->adopt = false;
+          }),
           TlsOffWithEtcd(),
           OfCluster([](ClusterSpec& s) {
             s.tls.cert_duration = std::chrono::minutes(30);
