@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(quorate VERSION 0.6.0 LANGUAGES C CXX)
+project(quorate VERSION 0.7.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/foundation/cmake")
 include(QuorateMinimums)  # the oldest supported compiler and libraries

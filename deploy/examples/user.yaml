@@ -36,7 +36,7 @@ spec:
       type: RuntimeDefault
   containers:
     - name: list
-      image: quorate.invalid/quorate:0.6.0
+      image: quorate.invalid/quorate:0.7.0
       command: [etcdctl, get, --prefix, --keys-only, /orders/, --dial-timeout=20s, --command-timeout=30s]
       env:
         - name: ETCDCTL_ENDPOINTS

@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -28,7 +28,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
 # To check whether a member's node still exists.
 - apiGroups: [""]
@@ -138,7 +138,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -157,7 +157,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
@@ -177,7 +177,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -198,7 +198,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -217,7 +217,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -237,7 +237,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   selector:
     app.kubernetes.io/name: quorate-operator
@@ -257,7 +257,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   replicas: 1
   revisionHistoryLimit: 3
@@ -272,10 +272,10 @@ spec:
         app.kubernetes.io/instance: quorate-operator
         app.kubernetes.io/name: quorate-operator
         app.kubernetes.io/part-of: quorate
-        app.kubernetes.io/version: 0.6.0
+        app.kubernetes.io/version: 0.7.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
-        quorate.dev/image-alias: quorate.invalid/quorate:0.6.0
+        quorate.dev/image-alias: quorate.invalid/quorate:0.7.0
     spec:
       serviceAccountName: quorate-operator
       enableServiceLinks: false
@@ -288,7 +288,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: quorate.invalid/quorate:0.6.0
+        image: quorate.invalid/quorate:0.7.0
         imagePullPolicy: IfNotPresent
         command: [/usr/local/bin/quorate-operator]
         args:
@@ -340,7 +340,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -364,7 +364,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -394,7 +394,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -426,7 +426,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   policyName: quorate-operator-protection
   validationActions: [Deny]
@@ -440,7 +440,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   policyName: quorate-operator-uninstall
   validationActions: [Deny]
@@ -454,7 +454,7 @@ metadata:
     app.kubernetes.io/instance: quorate-operator
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/part-of: quorate
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   policyName: quorate-operator-no-hook
   validationActions: [Warn]

@@ -2,8 +2,8 @@ apiVersion: v2
 name: quorate-operator
 description: Kubernetes operator for etcd-compatible clusters, with scaling, self-healing, backups and restores
 type: application
-version: 0.6.0
-appVersion: "0.6.0"
+version: 0.7.0
+appVersion: "0.7.0"
 kubeVersion: ">=1.30.0-0"
 home: https://quorate.dev
 keywords: [etcd, operator, database, backup]

@@ -26,6 +26,7 @@ nameReference:
   - {kind: EtcdBackup, group: quorate.dev, path: spec/copyStoreRef/name}
   - {kind: EtcdBackupSchedule, group: quorate.dev, path: spec/storeRef/name}
   - {kind: EtcdBackupSchedule, group: quorate.dev, path: spec/copyStoreRef/name}
+  - {kind: EtcdCluster, group: quorate.dev, path: spec/bootstrap/continueFrom/storeRef/name}
   - {kind: EtcdCluster, group: quorate.dev, path: spec/bootstrap/restore/storeRef/name}
   - {kind: EtcdCluster, group: quorate.dev, path: spec/update/backupStoreRef/name}
   - {kind: EtcdCluster, group: quorate.dev, path: spec/archive/storeRef/name}

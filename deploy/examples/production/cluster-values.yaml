@@ -1,6 +1,6 @@
 # The settings of cluster.yaml as values of the chart quorate-cluster, for a release named "orders".
 # The chart's defaults add three members with 8Gi each, and a verified nightly backup.
-version: 0.6.0
+version: 0.7.0
 resources:
   requests: {cpu: 250m, memory: 2Gi}
   limits: {memory: 2Gi}

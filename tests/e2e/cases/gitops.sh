@@ -62,7 +62,7 @@ judged EtcdFleet/test "$DONE $WORKING $DONE$"
 
 tell "--- failure"
 cp "$GIT" "$GIT.good"
-commit '. + [new("EtcdCluster"; "bad"; {version: "0.6.0", bootstrap: {adopt: true}}),
+commit '. + [new("EtcdCluster"; "bad"; {version: "0.7.0", bootstrap: {adopt: true}}),
   new("EtcdBackupStore"; "bad"; one("EtcdBackupStore"; "offsite").spec | .s3.bucket = "no-such-bucket"),
   new("EtcdBackup"; "bad"; orders + {storeRef: {name: "bad"}, retries: 0}),
   new("EtcdBackupSchedule"; "bad"; orders + {storeRef: {name: "offsite"}, schedule: "0 0 31 2 *"}),

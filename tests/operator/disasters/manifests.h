@@ -21,7 +21,7 @@ struct DrillOptions {
   bool authenticates = false;
   bool copies = false;       // to a second store
   bool has_mishaps = false;  // random faults also strike during a restore or a recovery
-  std::string version = "0.6.0";
+  std::string version = "0.7.0";
 };
 
 // The EtcdCluster comes first.

@@ -4,7 +4,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  version: 0.6.0
+  version: 0.7.0
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 512Mi}
