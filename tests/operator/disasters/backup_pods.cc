@@ -21,6 +21,7 @@
 #include "foundation/base/json_text.h"
 #include "foundation/base/strings.h"
 #include "operator/api/names.h"
+#include "tests/operator/disasters/manifests.h"
 
 namespace quorate::op::disasters {
 namespace {
@@ -122,7 +123,7 @@ class BackupPods::ArchivePod {
         [&](const backup::archive::ArchiveProgress& progress) { progress_ = progress; },
         [&](const std::string& text) { pods_.Log("archiver: " + text); },
         [&](const std::string& key, backup::snapshot::ArchiveTime) {
-          if (pods_.is_production) AddToModel(key, options.find_key);
+          AddToModel(key, options.find_key);
           Copy(options, key);
         },
         [&] { Copy(options, std::nullopt); }};
@@ -293,8 +294,10 @@ std::optional<BackupPods::Exit> BackupPods::RunJob(const kube::Json& pod) {
     archiver_->Resume();
     return std::nullopt;
   }
-  if (kube::Name(pod).ends_with("-trial") && std::exchange(fails_next_test_restore, false))
+  if (kube::Name(pod).ends_with("-trial") && std::exchange(fails_next_test_restore, false)) {
+    has_failed_on_purpose_ = true;
     return Exit{1, R"({"reason":"InvalidArguments","message":"injected"})"};
+  }
   MountFiles(pod, container);
   Exit exit = RunContainer(container);
   if (exit.code == kStillRunning) {
@@ -310,8 +313,9 @@ std::optional<BackupPods::Exit> BackupPods::RunJob(const kube::Json& pod) {
   servers_.running()->is_backed_up = true;
   const std::vector<std::string> names = model_.disk.List(folder).value();
   for (const std::string& name : names) {
-    if (is_production && name.starts_with("snapshot"))
-      model_.AddSnapshot(io::JoinPath(location, name), LastWriteIn(servers_.running()->State()));
+    if (!name.starts_with("snapshot")) continue;
+    model_.AddSnapshot(io::JoinPath(location, name), LastWriteIn(servers_.running()->State()),
+                       kube::Name(pod).starts_with(kSchedule));
   }
   return exit;
 }

@@ -35,9 +35,9 @@ class BackupPods {
   // Removes the archive pod, with the changes that it has not stored yet.
   void KillArchiver();
   bool IsArchiving(const std::string& timeline) const;
+  bool has_failed_on_purpose() const { return has_failed_on_purpose_; }
 
   bool fails_next_test_restore = false;  // of an EtcdRestore, although its source is intact
-  bool is_production = true;             // the model does not count the objects of a rehearsal
   std::function<void()> after_job;       // called before the operator sees the result
 
  private:
@@ -62,6 +62,7 @@ class BackupPods {
   std::set<std::string> waiting_restores_;          // UIDs of pods
   std::map<std::string, kube::Json> kept_reports_;  // of finished restores, by volume
   std::map<std::string, int> seconds_waited_;       // by the UID of a job's pod
+  bool has_failed_on_purpose_ = false;
   std::unique_ptr<ArchivePod> archiver_;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <span>
 
 #include "foundation/base/check.h"
 
@@ -46,8 +47,23 @@ bool DataModel::Includes(WriteId state, WriteId write) const {
   return state == write;
 }
 
-void DataModel::AddSnapshot(const std::string& key, WriteId state) {
+void DataModel::AddSnapshot(const std::string& key, WriteId state, bool is_scheduled) {
   intact_.push_back({kFirstStore, key, true, {state}});
+  backups_[key.substr(0, key.rfind('/'))] = state;
+  if (is_scheduled) scheduled_.push_back(key);
+}
+
+std::optional<WriteId> DataModel::StateOfBackup(const std::string& location) const {
+  const auto found = backups_.find(location);
+  return found == backups_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::optional<std::string> DataModel::FindDeletedAmongNewestScheduled(std::size_t count) {
+  ForgetDeletedObjects();
+  for (const std::string& key : std::span(scheduled_).last(std::min(count, scheduled_.size()))) {
+    if (std::ranges::count(intact_, key, &Object::key) == 0) return key;
+  }
+  return std::nullopt;
 }
 
 void DataModel::AddSegment(const std::string& key, std::set<WriteId> writes) {

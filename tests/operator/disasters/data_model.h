@@ -40,11 +40,12 @@ class DataModel {
   // Returns the changes of a new write. An empty value deletes its key.
   KeyValues AddWrite(WriteId parent);
   const KeyValues& StateAfter(WriteId write) const { return writes_.at(write).state; }
+  WriteId ParentOf(WriteId write) const { return writes_.at(write).parent; }
   // Whether `write` is `state` or one of its ancestors.
   bool Includes(WriteId state, WriteId write) const;
 
   // Objects are written to the first store.
-  void AddSnapshot(const std::string& key, WriteId state);
+  void AddSnapshot(const std::string& key, WriteId state, bool is_scheduled);
   void AddSegment(const std::string& key, std::set<WriteId> writes);
   void AddCopies();  // those that have appeared in the second store
   // Flips a bit in one of the newest objects, and returns its path.
@@ -60,6 +61,11 @@ class DataModel {
   // The newest restorable state that `state` includes.
   std::optional<WriteId> FindNewestRestorable(WriteId state, const std::string& store);
 
+  std::optional<WriteId> StateOfBackup(const std::string& location) const;
+  // The key of a snapshot that is gone, although fewer than `count` scheduled ones came after it.
+  std::optional<std::string> FindDeletedAmongNewestScheduled(std::size_t count);
+
+  bool writes_origins = true;  // false: the pods get only what an operator of 0.6 tells them
   sim::Disk disk{1};                               // of all pods; it has the stores
   std::map<std::string, Accounts> saved_accounts;  // by the location of their backup
 
@@ -82,6 +88,8 @@ class DataModel {
 
   std::vector<Write> writes_{Write{0, {}}};
   std::vector<Object> intact_;  // oldest first
+  std::map<std::string, WriteId> backups_;  // by location
+  std::vector<std::string> scheduled_;      // keys of snapshots, oldest first
   bool has_lost_objects_ = false;
   bool store_reachable_ = true;
   std::string key_ = std::string(32, 'a');

@@ -36,7 +36,8 @@ void CauseRecreation(Drill& drill, sim::Prng& random) {
   if (percent < 18) return drill.LoseRegion();
   if (percent < 30) return drill.SwitchToCopy(random.Chance(300));
   if (percent < 35) return drill.DeleteProtectedRelease();
-  if (percent < 50) {
+  if (percent < 45) return drill.RollBackVolumes(random.Chance(500), random.Chance(300));
+  if (percent < 58) {
     if (random.Chance(300)) drill.RequestUpdate();
     return drill.Rebuild();
   }
@@ -275,13 +276,21 @@ TEST(DisastersTest, ARestoreWarnsOfNewerRetainedVolumes) {
 }
 
 TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
-  RunSeeds(4, [](sim::Prng& random) {
+  const std::map<std::string, int> per_hundred = {{"the store has what it owes", 50},
+                                                  {"the first choice loses least", 20},
+                                                  {"a stated loss is true", 20},
+                                                  {"restore: exact", 10},
+                                                  {"choice: Recover", 3},
+                                                  {"re-creation: newest, from the store", 10}};
+  RunSeeds(4, per_hundred, [](sim::Prng& random) {
     const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
                                .archives = random.Chance(850),
                                .encrypts = random.Chance(400),
                                .authenticates = random.Chance(400),
                                .copies = random.Chance(300),
-                               .has_mishaps = random.Chance(500)};
+                               .has_mishaps = random.Chance(500),
+                               .continues = random.Chance(500),
+                               .clock_skew = ChooseSkew(random)};
     auto drill = std::make_unique<Drill>(random.Next(), options);
     for (int disaster = 0; disaster < 5 && !drill->is_over(); ++disaster) {
       if (disaster == 0 || random.Chance(650)) PrepareDisaster(*drill, random);

@@ -12,6 +12,7 @@ namespace resources = kube::resources;
 
 Drill::Drill(std::uint64_t seed, const DrillOptions& options)
     : options_(options), random_(seed), git_(MakeManifests(options)) {
+  model_.writes_origins = !options.begins_with_0_6;
   site_ = MakeSite("db");
   planned_.source_folder = site_->folder();
   expected_ = {.event = "creation", .exactly = 0};
@@ -35,6 +36,7 @@ void Drill::Await(const std::string& what, const std::function<bool()>& conditio
 
 void Drill::AwaitAllMembers() {
   Await("all members", [&] { return scene().Settled(spec()["replicas"].get<std::size_t>()); });
+  GiveUpOtherData();
 }
 
 void Drill::TakeBackup() {
@@ -97,6 +99,17 @@ void Drill::ChangeSpec(const Json& patch) {
   AwaitAllMembers();
 }
 
+void Drill::Upgrade() {
+  AwaitAllMembers();
+  Log("* upgrading from 0.6");
+  model_.writes_origins = true;
+  for (Site* site : {site_.get(), other_site_.get(), peer_.get()}) {
+    if (site != nullptr) site->ForgetOrigins();
+  }
+  Work(3);
+  if (WarnsOfOtherData()) Fail("the upgrade raises a warning");
+}
+
 void Drill::RequestUpdate() {
   ChangeSpec({{"update", {{"policy", "Manual"}}}});
   LetStoresCatchUp();
@@ -118,7 +131,8 @@ void Drill::RestoreEarlierWrite() {
   const auto target = std::ranges::find(acknowledged_, write.value_or(0), &Acknowledged::write);
   if (target == acknowledged_.end()) return;
   expected_ = {.event = "restore", .exactly = write};
-  const bool by_time = options_.archives && random_.Chance(300) && target->is_timed;
+  const bool by_time = options_.archives && random_.Chance(300) && target->is_timed &&
+                       options_.clock_skew.count() == 0;
   if (by_time) Count("restore by time");
   const Json point = by_time ? Json{{"time", kube::FormatTime(target->time)}}
                              : Json{{"revision", target->revision}, {"timeline", target->timeline}};
@@ -139,7 +153,7 @@ void Drill::UndoRestore() {
 
 void Drill::RunRestore(Json restore_spec) {
   const std::string name = "r" + std::to_string(++objects_);
-  const std::string event = expected_.event;
+  const bool was_whole = scene().Settled(spec()["replicas"].get<std::size_t>());
   if (random_.Chance(500)) {
     restore_spec["safetyBackup"]["policy"] = "Skip";
   } else {
@@ -151,12 +165,9 @@ void Drill::RunRestore(Json restore_spec) {
   const std::shared_ptr<Database> before = served_;
   AwaitService();
   const Json restore = scene().Get(resources::kEtcdRestores, name);
-  if (kube::Text(restore, "/status/phase") == "Completed") {
-    if (served_ == before) Fail(name + " is Completed, but clients have the old database");
-    return;
-  }
-  Log(name + ": " + kube::Text(restore, "/status/message"));
-  Count(event + (model_.has_lost_objects() ? ": failed after damage" : ": failed"));
+  if (kube::Text(restore, "/status/phase") != "Completed") return;  // see CheckFailedRestore
+  if (served_ == before) Fail(name + " is Completed, but clients have the old database");
+  can_undo_ = was_whole;
 }
 
 // All but those that were retained with an earlier database.
@@ -192,6 +203,7 @@ void Drill::LoseQuorum(std::uint64_t survivor_lag) {
     }
   }
   if (random_.Chance(400)) site_->pods.KillArchiver();
+  can_undo_ = false;
   ExpectNewest("quorum loss");
   AwaitService();
 }
@@ -200,17 +212,25 @@ void Drill::LoseAllVolumes() {
   for (const Site::Volume& volume : CurrentVolumes())
     scene().nodes.LoseVolume(kube::RefOf(volume.claim));
   if (random_.Chance(400)) site_->pods.KillArchiver();
+  can_undo_ = false;
   ExpectNewest("total loss");
   AwaitService();
 }
 
+WriteId Drill::WriteAt(Site& site, WriteId parent) {
+  const KeyValues changes = model_.AddWrite(parent);
+  site.servers.Write(changes);
+  const WriteId write = LastWriteIn(changes);
+  ledger_.Acknowledge(write, site.scene.clock().WallNow());
+  ledger_.NoteState(site.Timeline(), site.servers.running()->history.revision(), write);
+  return write;
+}
+
 void Drill::Write() {
-  if (site_->servers.running() != served_ || !site_->AcceptsWrites() ||
+  if (is_pausing_ || site_->servers.running() != served_ || !site_->AcceptsWrites() ||
       !site_->Exists(git_.front()))
     return;
-  const KeyValues changes = model_.AddWrite(last_write_);
-  site_->servers.Write(changes);
-  last_write_ = LastWriteIn(changes);
+  last_write_ = WriteAt(*site_, last_write_);
   highest_revision_ = std::max(highest_revision_, served_->history.revision());
   if (planned_.is_running) return;  // a restore by time cannot tell the writes of one second apart
   acknowledged_.push_back({last_write_, served_->history.revision(), site_->Timeline(),
@@ -239,6 +259,7 @@ void Drill::Tick(bool may_write) {
     if (!peer_->servers.violations().empty()) Fail(peer_->scene.Violations());
   }
   if (site_->servers.running() != served_ && site_->IsReachable()) CheckNewDatabase();
+  OweWrites();
   if (!scene().rests) Fail("the operator never becomes idle");
   if (!site_->servers.violations().empty()) Fail(scene().Violations());
 }

@@ -1,18 +1,20 @@
 // Drill: a cluster with backups, its clients, and a user who always approves the first choice.
 //
-// Whenever clients reach another database than before, it is compared with the model. After a loss
-// or a re-creation it must be the newest state that any volume or store could have given, unless
-// the approved choice warned of the newer data, or of its own abandoned writes. A cluster that does
-// not serve must offer a choice while anything can be restored. A restored cluster must start above
-// every revision that clients have seen, and every EtcdRestore must end. A rebuilt cluster must get
-// the last served spec, and the clients' passwords must work.
+// Whenever clients reach another database than before, it is compared with what the user is owed
+// (ledger.h). After a loss or a re-creation it must have every write that any volume or store has.
+// If no choice gives that, the first one must lose least, and say so. A released manifest may resume
+// on older volumes, but must then offer the newest copy within a minute. A sound store must have
+// every write that is older than the archive's interval, and every restore from it must succeed.
+// A restored cluster must start above every revision that clients have seen. A rebuilt cluster must
+// get the last served spec, and the clients' passwords must work.
 //
 // During a planned stop or a move, clients write in every second and after every job. All of those
 // writes must be served afterwards, and only an approval lets both sides of a handover accept
 // writes.
 //
 // drill.cc has the disasters that an EtcdCluster object survives, and recreation.cc has the others.
-// planned_stops.cc and moves.cc have the planned events, and checks.cc has the user and the checks.
+// planned_stops.cc and moves.cc have the planned events. user.cc has the user, and oracle.cc the
+// comparisons.
 //
 // Thread: one.
 #pragma once
@@ -27,6 +29,7 @@
 
 #include "tests/operator/disasters/manifests.h"
 #include "tests/operator/disasters/site.h"
+#include "tests/operator/disasters/ledger.h"
 
 namespace quorate::op::disasters {
 
@@ -46,6 +49,8 @@ struct PlannedStop {
   bool has_final_backup = true;
   std::uint64_t outage_seconds = 0;  // of the first store, from the request on
 };
+
+std::set<std::string> RisksOf(const kube::Json& choice);
 
 class Drill {
  public:
@@ -69,6 +74,9 @@ class Drill {
   void RequestUpdate();
   // Restores the cluster in another Kubernetes, under the same name and with the same stores.
   void StartRehearsal(bool writes);
+  // Makes the stores and objects as release 0.6 would have left them, and goes on with this one.
+  // REQUIRES: DrillOptions::begins_with_0_6.
+  void Upgrade();
   void StopOtherSite() { other_site_.reset(); }
 
   // These return as soon as clients are served again and no EtcdRestore is running.
@@ -85,6 +93,11 @@ class Drill {
   // Clients switch to a copy in another Kubernetes and namespace, and the old cluster is never
   // closed. Git goes on naming the old folder as the source.
   void SwitchToCopy(bool old_cluster_runs);
+  // The namespace is lost, and comes back with earlier copies of all volumes. As with Velero, its
+  // objects come from the same time, or else from Git.
+  void RollBackVolumes(bool with_objects, bool copies_are_closed);
+  // The Kubernetes is lost without a closing, and the manifests are applied at the peer.
+  void FailOver();
 
   void HibernateAndWake(const PlannedStop& stop);  // it wakes without the store
   void DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_seconds);  // and its PVCs
@@ -95,6 +108,7 @@ class Drill {
   void CreatePeer(bool has_same_namespace);
   // The peer runs a copy, which is re-created once and then deleted. Its volumes stay.
   void TryMove(bool writes);
+  void DeletePeerCluster();
   void MoveByHibernation(const PlannedStop& stop);
   void HandOver(bool target_first, std::uint64_t outage_seconds = 0);
   // The move is completed instead if the target has taken the data by then.
@@ -115,14 +129,25 @@ class Drill {
     std::string event{};
     std::optional<WriteId> exactly{};
     std::optional<WriteId> at_least{};
-    std::optional<WriteId> on_volume{};
     bool is_undo = false;
     bool needs_no_approval = false;
     bool is_planned = false;  // at_least is the last acknowledged write
     int approvals = 0;
-    std::string warning{};  // of the last approved choice
-    std::string adoption_warning{};
-    std::set<std::string> risks{};  // of the approved choices of the EtcdCluster
+    bool is_warned = false;          // by the plan of an EtcdRestore
+    std::set<std::string> risks{};   // of the approved choices of the EtcdCluster
+    std::vector<WriteId> offered{};  // the states of the choices that the user has seen
+  };
+  // A released manifest has resumed on older data.
+  struct Outdated {
+    std::string event;
+    std::optional<WriteId> newest;
+    WriteId last = 0;  // the last write before
+  };
+  // States that the store will owe if nothing disturbs the cluster or the store until then.
+  struct Debts {
+    std::multimap<io::Clock::Instant, WriteId> due;
+    io::Clock::Instant calm_from;
+    WriteId replaced = 0;  // the newest write when the history last branched
   };
   struct Acknowledged {
     WriteId write = 0;
@@ -142,16 +167,13 @@ class Drill {
     bool source_has_more = false;      // than the restore from source_folder gave
     std::string shared_folder;         // that both sides of an earlier handover had
   };
-  struct Rehearsal {
-    std::string uid;
-    std::string timeline;
-  };
 
   app::Scene& scene() const { return site_->scene; }
   kube::Json& spec() { return git_.front()["spec"]; }
 
   void Tick(bool may_write);
   void Write();
+  WriteId WriteAt(Site& site, WriteId parent);
   void Await(const std::string& what, const std::function<bool()>& condition);
   void RunRestore(kube::Json restore_spec);
   kube::Json StoreSource(kube::Json target) const;
@@ -176,22 +198,38 @@ class Drill {
   void AwaitStop(const std::function<bool()>& has_stopped);
   void Hibernate(const PlannedStop& stop);
   void Wake();
-  void DeletePeerCluster();
   void StartTarget(const std::string& handover);
   std::string StartHandover(bool target_first, std::uint64_t outage_seconds);  // returns its name
   void SwitchToTarget(const std::string& event, const std::string& handover);
 
-  void ExpectNewest(const std::string& event);
-  void UpdateNewest();
   void AwaitService();
-  bool IsRehearsal(const std::string& location, const std::string& timeline) const;
-  bool ApproveRestores();     // returns whether one is running
-  bool ApproveFirstChoice();  // returns whether there is one
   void CauseMishap();
-  void CheckNewDatabase();
   void CheckPasswords();
   void CheckStoredManifests(const Manifests& stored);
+
+  bool ApproveRestores();  // returns whether one is running
+  bool MayAsk(const kube::Json& choice) const;
+  bool ApproveFirstChoice();  // returns whether there is one
+  void Approve(const kube::Json& choice, const kube::Json& choices);
   bool NameSecondStoreAsSource();  // returns whether the status has asked for that
+  bool WarnsOfOtherData() const;
+  kube::Json OfferedCopies() const;
+  void TakeOfferedCopy();
+  void GiveUpOtherData();
+
+  void OweWrites();
+  void Disturb(io::Clock::Instant until);
+  void CheckStores();
+  std::optional<WriteId> FindNewestStored();
+  void ExpectNewest(const std::string& event);
+  void UpdateNewest();
+  std::optional<WriteId> StateOf(const kube::Json& choice) const;  // nullopt: it cannot be told
+  void CheckChoices(const kube::Json& choices);
+  void CheckStatedLoss(const kube::Json& choice, WriteId state);
+  bool HasExcuseToFail() const;
+  void CheckFailedRestore(const kube::Json& restore);
+  void CheckNewDatabase();
+  void CheckWarning(const Expectation& expected, const std::string& result);
   void CheckDeadEnd();
 
   void Log(const std::string& text);
@@ -201,6 +239,7 @@ class Drill {
   const DrillOptions options_;
   sim::Prng random_;
   DataModel model_;
+  Ledger ledger_{model_};
   std::string log_;
   std::map<std::string, int> outcomes_;
   std::optional<std::string> failure_;
@@ -210,7 +249,12 @@ class Drill {
   bool holds_base_backups_ = false;
   bool has_late_objects_ = false;  // created after the cluster began to serve
 
+  bool is_pausing_ = false;        // clients do not write
+  bool can_undo_ = false;          // the volumes from before the last restore were complete
   Expectation expected_;
+  std::optional<Outdated> outdated_;
+  Debts debts_;
+  std::set<std::string> failed_restores_;  // UIDs
   std::shared_ptr<Database> served_;
   std::int64_t first_revision_ = 0;  // at which clients found served_
   std::int64_t highest_revision_ = 0;
@@ -221,7 +265,7 @@ class Drill {
 
   Manifests git_;
   Planned planned_;
-  std::vector<Rehearsal> rehearsals_;
+  int rehearsals_ = 0;
   std::unique_ptr<Site> site_;
   std::unique_ptr<Site> other_site_;  // a rehearsal, or the original of a copy
   std::unique_ptr<Site> peer_;        // the other side of a move

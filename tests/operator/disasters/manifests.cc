@@ -23,6 +23,7 @@ Manifests MakeManifests(const DrillOptions& options) {
   cluster["resources"]["requests"]["cpu"] = "1";
   cluster["storage"]["reclaim"]["onScaleDown"] = "Retain";
   if (options.archives) cluster["archive"] = stores;
+  if (options.continues) cluster["bootstrap"] = ContinueFrom(kFirstStore, "");
   if (options.authenticates) {
     cluster["auth"]["enabled"] = true;
   } else {
@@ -35,9 +36,10 @@ Manifests MakeManifests(const DrillOptions& options) {
     if (options.encrypts) store["encryption"] = {{"secretRef", RefTo("keys")}, {"key", "key"}};
     add(resources::kEtcdBackupStores, kube::Text(ref, "/name"), store);
   }
-  Json schedule = {{"clusterRef", RefTo("a")}, {"schedule", "0 12 10 * *"}};  // after any drill
+  Json schedule = {{"clusterRef", RefTo("a")}, {"schedule", "* * * * *"}};
+  schedule["retention"]["keepLast"] = kKeptBackups;
   schedule.update(stores);
-  add(resources::kEtcdBackupSchedules, "monthly", schedule);
+  add(resources::kEtcdBackupSchedules, kSchedule, schedule);
   if (options.authenticates) {
     add(resources::kEtcdRoles, kUser,
         {{"clusterRef", RefTo("a")}, {"permissions", {{{"type", "ReadWrite"}, {"prefix", "k"}}}}});
@@ -55,6 +57,12 @@ const kube::Resource& ResourceOf(const Json& manifest) {
   }
   CHECK(kind == resources::kEtcdClusters.kind);
   return resources::kEtcdClusters;
+}
+
+Json ContinueFrom(const std::string& store, const std::string& path) {
+  Json bootstrap = {{"continueFrom", {{"storeRef", RefTo(store)}}}};
+  if (!path.empty()) bootstrap["continueFrom"]["path"] = path;
+  return bootstrap;
 }
 
 Json RefTo(const std::string& name) {

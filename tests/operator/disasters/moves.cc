@@ -48,6 +48,9 @@ void Drill::StartTarget(const std::string& handover) {
   Json& bootstrap = manifests.front()["spec"]["bootstrap"];
   bootstrap = {{"adoptIfPresent", true}, {"restore", StoreSource({{"newest", true}})}};
   if (!handover.empty()) bootstrap["handover"] = handover;
+  // A staging copy keeps its released manifest.
+  if (handover.empty() && options_.continues && !planned_.peer_may_write)
+    bootstrap = ContinueFrom(kFirstStore, site_->folder());
   for (const Json& manifest : manifests) peer_->Apply(manifest);
 }
 
@@ -70,25 +73,48 @@ void Drill::TryMove(bool writes) {
   LetStoresCatchUp();
   BeginPlannedEvent(writes ? "a trial move with writes" : "a trial move");
   planned_.peer_may_write = true;
-  peer_->pods.is_production = false;
   const auto is_ready = [&] {
     return peer_->AcceptsWrites() && peer_->scene.Settled(spec()["replicas"].get<std::size_t>());
   };
   StartTarget("");
   Await("the copy", is_ready);
   if (is_over_) return;
-  rehearsals_.push_back({kube::Uid(peer_->scene.Cluster()), peer_->Timeline()});
+  ++rehearsals_;
   const std::shared_ptr<Database> copy = peer_->servers.running();
-  if (writes) copy->Write(model_.AddWrite(LastWriteIn(copy->State())));
+  ledger_.NoteState(peer_->Timeline(), copy->history.revision(), LastWriteIn(copy->State()));
+  if (writes) WriteAt(*peer_, LastWriteIn(copy->State()));
   planned_.peer_has_own_writes = writes;
   DeletePeerCluster();
   StartTarget("");
   Await("the copy to resume without an approval", is_ready);
-  if (peer_->servers.running() != copy) Fail("the copy has not resumed on its own volumes");
+  if (writes && peer_->servers.running() != copy)
+    Fail("the copy has not resumed on its own volumes");
+  if (is_over_) return;
+  const std::shared_ptr<Database> resumed = peer_->servers.running();
+  ledger_.NoteState(peer_->Timeline(), resumed->history.revision(), LastWriteIn(resumed->State()));
   DeletePeerCluster();
   Count("trial move: resumed");
-  peer_->pods.is_production = true;
   planned_.peer_may_write = planned_.is_running = false;
+}
+
+void Drill::FailOver() {
+  AwaitAllMembers();
+  DeletePeerCluster();
+  LetStoresCatchUp();
+  if (is_over_) return;
+  Log("* Kubernetes is lost, and the peer takes over");
+  site_->pods.KillArchiver();
+  for (const Json& secret : SaveCredentials()) {
+    peer_->scene.api.Remove(resources::kSecrets, {peer_->ns(), kube::Name(secret)});
+    peer_->Apply(secret);
+  }
+  planned_ = {.source_folder = site_->folder(), .shared_folder = planned_.shared_folder};
+  const std::string lost = site_->ns();
+  site_ = std::move(peer_);
+  peer_ = MakeSite(lost);
+  acknowledged_.clear();
+  ExpectNewest("failover");
+  Recreate(GitWithSource(kFirstStore));
 }
 
 void Drill::MoveByHibernation(const PlannedStop& stop) {

@@ -22,7 +22,6 @@ void Drill::EndPlannedEvent(const std::string& event, bool may_ask) {
       .event = event, .at_least = last_write_, .needs_no_approval = !may_ask, .is_planned = true};
   AwaitService();
   if (!is_over_ && served_ == before) Count(event + ": resumed");
-  served_->is_backed_up = false;
   Work(2);
   before_restore_.reset();
   planned_.is_running = false;
@@ -90,7 +89,7 @@ void Drill::DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_se
   passwords_.clear();  // their Secrets are deleted with the data
   const bool has_older_volumes = !site_->Volumes().empty();
   site_->Apply(GitWithSource(kFirstStore).front());
-  EndPlannedEvent("deletion", has_older_volumes || options_.has_mishaps || !rehearsals_.empty());
+  EndPlannedEvent("deletion", has_older_volumes || options_.has_mishaps || rehearsals_ > 0);
 }
 
 void Drill::RestoreVolumeCopies(bool first_is_closed) {

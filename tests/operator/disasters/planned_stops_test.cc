@@ -133,17 +133,24 @@ void CauseEvent(Drill& drill, sim::Prng& random, const DrillOptions& options) {
   if (percent < 72) return drill.DeleteWithFinalBackup(random.Chance(300), stop.outage_seconds);
   if (percent < 80) return drill.RestoreVolumeCopies(random.Chance(500));
   if (percent < 90) return drill.DeleteAndApply({.outage_seconds = stop.outage_seconds});
-  if (percent < 95) return drill.LoseQuorum(random.Below(12));
+  if (percent < 93) return drill.LoseQuorum(random.Below(12));
+  if (percent < 97) return drill.FailOver();
   drill.RecreateFromStore();
 }
 
 TEST(PlannedStopTest, EveryAcknowledgedWriteIsServed) {
-  RunSeeds(2, [](sim::Prng& random) {
+  const std::map<std::string, int> per_hundred = {
+      {"handover: newest, from the store", 20},
+      {"move by hibernation: newest, from the store", 10},
+      {"hibernation: resumed", 10}};
+  RunSeeds(2, per_hundred, [](sim::Prng& random) {
     const DrillOptions options{.archives = random.Chance(750),
                                .encrypts = random.Chance(400),
                                .authenticates = random.Chance(300),
                                .copies = random.Chance(200),
-                               .has_mishaps = random.Chance(500)};
+                               .has_mishaps = random.Chance(500),
+                               .continues = random.Chance(500),
+                               .clock_skew = ChooseSkew(random)};
     auto drill = std::make_unique<Drill>(random.Next(), options);
     drill->CreatePeer(random.Chance(300));
     for (int event = 0; event < 4 && !drill->is_over(); ++event)

@@ -27,6 +27,8 @@ std::unique_ptr<Site> Drill::MakeSite(const std::string& name_space) {
   auto site = std::make_unique<Site>(
       random_.Next(), site_ ? scene().clock().Now() : io::Clock::Instant(), name_space, model_,
       [this, prefix](const std::string& line) { log_ += prefix + line + "\n"; });
+  if (site_ && site_->scene.clock().WallNow() == site->scene.clock().WallNow())
+    site->scene.clock().JumpWall(options_.clock_skew);
   site->scene.amend_answer = [this](app::MemberReport& report) {
     if (!report.version.empty()) report.version = report.server.version = options_.version;
   };
@@ -80,6 +82,12 @@ void Drill::ApplyInAnyOrder(Manifests manifests) {
 
 Manifests Drill::GitWithSource(const std::string& store) {
   Manifests manifests = git_;
+  if (options_.continues && planned_.handover.empty()) {
+    const bool has_moved = planned_.source_folder != site_->folder();
+    manifests.front()["spec"]["bootstrap"] =
+        ContinueFrom(store, has_moved ? planned_.source_folder : "");
+    return manifests;
+  }
   manifests.front()["spec"]["bootstrap"] = {
       {random_.Chance(500) ? "adopt" : "adoptIfPresent", true},
       {"restore",
@@ -92,6 +100,7 @@ Manifests Drill::GitWithSource(const std::string& store) {
 void Drill::Recreate(Manifests manifests) {
   const std::shared_ptr<Database> before = served_;
   const std::string event = expected_.event;
+  can_undo_ = false;
   ApplyInAnyOrder(std::move(manifests));
   AwaitService();
   if (!is_over_ && served_ == before) Count(event + ": resumed");
@@ -143,9 +152,40 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
   ExpectNewest("re-creation");
   // Volumes that lack writes of their stopped source may be those of a trial move.
-  expected_.needs_no_approval = is_complete && rehearsals_.empty() && !planned_.source_has_more;
+  expected_.needs_no_approval = is_complete && rehearsals_ == 0 && !planned_.source_has_more;
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
   Recreate(GitWithSource(kFirstStore));
+}
+
+void Drill::RollBackVolumes(bool with_objects, bool copies_are_closed) {
+  AwaitAllMembers();
+  if (copies_are_closed) Hibernate({.has_final_backup = false});
+  if (is_over_) return;
+  Log("* the volumes are copied at " + Describe(last_write_));
+  std::vector<Site::Volume> copies = CurrentVolumes();
+  std::erase_if(copies, [](const Site::Volume& volume) { return !volume.database; });
+  const std::shared_ptr<Database> copy = served_->Copy();
+  Json cluster = scene().Cluster();
+  cluster["spec"]["replicas"] = spec()["replicas"];
+  if (copies_are_closed) Wake();
+  Work(20);
+  if (!options_.archives) TakeBackup();
+  LetStoresCatchUp();
+  const Manifests secrets = SaveCredentials();
+  Log("* deleting the namespace");
+  Await("the deletion of the namespace", [&] { return site_->DeleteNamespace(); });
+  if (is_over_) return;
+  site_->CreateNamespace();
+  for (const Json& secret : secrets) site_->Apply(secret);
+  for (const Site::Volume& volume : copies) {
+    site_->Apply(volume.claim);
+    site_->servers.volumes[volume.id] = copy;
+  }
+  Work(2);
+  ExpectNewest("rollback of the volumes");
+  Manifests manifests = GitWithSource(kFirstStore);
+  if (with_objects) manifests.front() = std::move(cluster);
+  Recreate(std::move(manifests));
 }
 
 void Drill::DeleteProtectedRelease() {
@@ -233,7 +273,7 @@ void Drill::Rebuild() {
   const Json* items = kube::Find(answer, "/manifests/items");
   if (answer.contains("obstacle") || items == nullptr) {
     // The plugin refuses, and the user falls back on Git.
-    if (!model_.has_lost_objects() && rehearsals_.empty())
+    if (!model_.has_lost_objects() && rehearsals_ == 0)
       return Fail("the cluster cannot be rebuilt from an intact store");
     expected_.event = "refused rebuild";
     return Recreate(GitWithSource(kFirstStore));
@@ -249,24 +289,25 @@ void Drill::Rebuild() {
 
 void Drill::StartRehearsal(bool writes) {
   LetStoresCatchUp();
-  if (is_over_ || model_.has_lost_objects() || !rehearsals_.empty()) return;
+  if (is_over_ || model_.has_lost_objects() || rehearsals_ > 0) return;
   Log(writes ? "* a rehearsal starts, and writes" : "* a rehearsal starts");
   other_site_ = MakeSite(site_->ns());
   Site& other = *other_site_;
-  other.pods.is_production = false;
   Manifests manifests = git_;
   manifests.front()["spec"]["replicas"] = 1;
-  manifests.front()["spec"]["bootstrap"]["restore"] = StoreSource({{"newest", true}});
+  manifests.front()["spec"]["bootstrap"] = {{"restore", StoreSource({{"newest", true}})}};
   for (const Json& manifest : manifests) other.Apply(manifest);
   Await("the rehearsal", [&] { return other.scene.Settled(1); });
   if (is_over_) return;
-  rehearsals_.push_back({kube::Uid(other.scene.Cluster()), other.Timeline()});
+  ++rehearsals_;
+  const std::shared_ptr<Database> copy = other.servers.running();
+  ledger_.NoteState(other.Timeline(), copy->history.revision(), LastWriteIn(copy->State()));
   // Only production's later writes tell a rehearsal from a real recovery.
   const WriteId fork = last_write_;
   Await("a write", [&] { return last_write_ != fork; });
   if (!options_.archives) TakeBackup();
   Work(12);
-  if (writes) other.servers.Write(model_.AddWrite(LastWriteIn(other.servers.running()->State())));
+  if (writes) WriteAt(other, LastWriteIn(copy->State()));
   other.scene.Put(resources::kEtcdBackups, "rehearsed",
                   {{"clusterRef", RefTo("a")}, {"storeRef", RefTo(kFirstStore)}});
   for (int second = 0; second < 5; ++second) Tick(false);

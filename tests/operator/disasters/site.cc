@@ -46,6 +46,26 @@ void Site::UpdateKey() {
                    [&](Json& secret) { secret["data"]["key"] = EncodeBase64(model_.key()); });
 }
 
+void Site::ForgetOrigins() {
+  const auto forget = [](Json& object) {
+    Json& annotations = object["metadata"]["annotations"];
+    Json position = ParseJson(kube::Annotation(object, model::kAnnotationPosition));
+    if (!position.is_object()) return;
+    position.erase("origin");
+    position.erase("comparison");
+    annotations[model::kAnnotationPosition] = DumpJson(position);
+    if (position.empty() && object["kind"] == "EtcdCluster")
+      annotations.erase(model::kAnnotationPosition);
+    annotations.erase("quorate.dev/newer-backup");
+    if (object.contains("/status/history"_json_pointer)) object["status"]["history"].erase("position");
+  };
+  for (const kube::Resource& resource : {resources::kEtcdClusters, resources::kPersistentVolumeClaims}) {
+    for (const auto& object : scene.api.List(resource, ns()))
+      scene.api.Mutate(resource, kube::RefOf(object->json()), forget);
+  }
+  pods.KillArchiver();
+}
+
 bool Site::DeleteNamespace() {
   scene.api.Delete(resources::kNamespaces, {"", ns()});
   bool is_empty = true;
@@ -112,6 +132,10 @@ bool Site::IsReachable() const {
 
 bool Site::AcceptsWrites() const {
   return IsReachable() && !servers.running()->is_closed;
+}
+
+bool Site::Continues() const {
+  return scene.Cluster().contains("/spec/bootstrap/continueFrom"_json_pointer);
 }
 
 bool Site::HasStopped() const {

@@ -31,6 +31,8 @@ class Site {
   // With the PVCs of the stores, and the Secret with their key.
   void CreateNamespace();
   void UpdateKey();
+  // Removes what an operator of 0.6 does not record from the cluster and its PVCs.
+  void ForgetOrigins();
   // One pass of the namespace controller. Returns whether the namespace is gone.
   bool DeleteNamespace();
 
@@ -42,6 +44,7 @@ class Site {
   std::vector<Volume> Volumes() const;  // of the members' bound PVCs
   bool IsReachable() const;             // whether the client Service has a ready endpoint
   bool AcceptsWrites() const;
+  bool Continues() const;   // whether the cluster has spec.bootstrap.continueFrom
   bool HasStopped() const;  // for a hibernation or a handover
   std::string Timeline() const;
   std::string PasswordIn(const std::string& secret) const;

@@ -1,0 +1,50 @@
+#include "tests/operator/disasters/ledger.h"
+
+#include <algorithm>
+
+namespace quorate::op::disasters {
+
+void Ledger::NoteState(const std::string& timeline, std::int64_t revision, WriteId state) {
+  states_[{timeline, revision}].insert(state);
+}
+
+std::set<WriteId> Ledger::StatesAt(const std::string& timeline, std::int64_t revision) const {
+  const auto found = states_.find({timeline, revision});
+  return found == states_.end() ? std::set<WriteId>() : found->second;
+}
+
+void Ledger::GiveUp(WriteId other, WriteId kept) {
+  for (const WriteId write : WritesOf(other)) given_up_.insert(write);
+  for (const WriteId write : WritesOf(kept)) given_up_.erase(write);
+}
+
+bool Ledger::HasGivenUpWrites(WriteId state) const {
+  return CountWanted(state) != WritesOf(state).size();
+}
+
+std::size_t Ledger::CountWanted(WriteId state) const {
+  return FindMissing(0, state).size();
+}
+
+std::vector<WriteId> Ledger::FindMissing(WriteId state, WriteId other) const {
+  std::vector<WriteId> missing = WritesOf(other);
+  std::erase_if(missing, [&](WriteId write) {
+    return given_up_.contains(write) || model_.Includes(state, write);
+  });
+  return missing;
+}
+
+std::vector<WriteId> Ledger::OwedUpTo(WriteId state) const {
+  std::vector<WriteId> owed = WritesOf(state);
+  std::erase_if(owed, [&](WriteId write) { return !owed_.contains(write); });
+  return owed;
+}
+
+std::vector<WriteId> Ledger::WritesOf(WriteId state) const {
+  std::vector<WriteId> writes;
+  for (; state != 0; state = model_.ParentOf(state)) writes.push_back(state);
+  std::ranges::reverse(writes);
+  return writes;
+}
+
+}  // namespace quorate::op::disasters
