@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "backup/archive/archive_segment.h"
+#include "backup/contract/folder_origin.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/catalog.h"
 
@@ -102,6 +103,8 @@ struct ArchiveLine {
   std::vector<UntimedSpan> untimed;
   std::vector<std::int64_t> key_changes;  // first revisions of segments with a new encryption key
   std::vector<ForkMarker> forks;
+  // Those of its folder; nullopt: they were not read, or the folder does not name them all.
+  std::optional<std::vector<backup_contract::FolderPosition>> ancestors{};
 
   std::string path() const;  // the folder of the line's objects
   // The time from which the line has all changes; nullopt: the line is empty.

@@ -28,6 +28,7 @@ Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const std::string
   }
   TRY(snapshot::DeleteClosings(store, folder));
   TRY(DeleteManifests(store, folder));
+  TRY(snapshot::DeleteOrigin(store, folder));
   return deleted;
 }
 

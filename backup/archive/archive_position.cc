@@ -5,6 +5,7 @@
 
 #include "backup/archive/store_contents.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/ancestor_search.h"
 #include "backup/snapshot/object_names.h"
 
 namespace quorate::backup::archive {
@@ -115,10 +116,18 @@ Result<std::vector<ArchiveLine>> ListLineEnds(objectstore::ObjectStore& store,
 }
 
 Result<EarlierArchive> FindEarlierArchive(objectstore::ObjectStore& store,
-                                          const std::string& folder, const std::string& timeline,
-                                          const ClusterState& state) {
+                                          const std::string& folder,
+                                          const backup_contract::FolderOrigin& origin,
+                                          const std::string& timeline, const ClusterState& state) {
+  std::vector<std::string> folders;
+  for (const backup_contract::FolderPosition& entry : origin.ancestors) {
+    if (snapshot::FolderAbove(entry.folder) == snapshot::FolderAbove(folder))
+      folders.push_back(entry.folder);
+  }
+  if (!origin.known() || IsNamedIn(origin.ancestors, ""))
+    folders = TRY(ListSiblings(store, folder));
   EarlierArchive earlier;
-  for (const std::string& sibling : TRY(ListSiblings(store, folder))) {
+  for (const std::string& sibling : folders) {
     const auto lines = ListLineEnds(store, sibling, state.cluster, state.revision);
     if (!lines.ok() && failure::IsTransient(lines.error())) return lines.error();
     if (!lines.ok() || lines->empty()) continue;

@@ -65,10 +65,11 @@ struct EarlierArchive {
   std::string last_folder{};  // which has `last`
 };
 
-// Looks for the cluster's timeline in the other folders of its name. Errors: transient ones.
+// Looks for the cluster's timeline in the earlier folders of its name. Errors: transient ones.
 Result<EarlierArchive> FindEarlierArchive(objectstore::ObjectStore& store,
-                                          const std::string& folder, const std::string& timeline,
-                                          const ClusterState& state);
+                                          const std::string& folder,
+                                          const backup_contract::FolderOrigin& origin,
+                                          const std::string& timeline, const ClusterState& state);
 
 // Returns the position of a new line whose first segment contains `revision`, which the cluster had
 // at the time `at`. A restore compares that revision with its base backup. Pure.

@@ -4,7 +4,8 @@
 #include <utility>
 
 #include "backup/archive/cluster_manifests.h"
-#include "backup/archive/fork_search.h"
+#include "backup/archive/recorded_fork.h"
+#include "backup/legacy/fork_search.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
@@ -113,6 +114,7 @@ Result<std::optional<snapshot::Entry>> Archiver::Locate(const ClusterState& stat
     known_is_stored_ = true;
   }
   folder_ = ClusterFolder(options_, ToHex(state.cluster));
+  if (!position_) TRY(snapshot::StoreOrigin(store_, options_.origin));
   const snapshot::Timelines timelines =
       TRY(snapshot::RecordTimelines(store_, folder_, options_.timelines));
   const std::string timeline = snapshot::LiveTimeline(timelines, folder_).id;
@@ -140,13 +142,13 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
   if (given != options_.timelines.end()) timeline.record = *given;
   std::int64_t start =
       std::max(timeline.record.start_revision, newest ? 0 : timeline.record.branch_revision);
-  const EarlierArchive earlier = TRY(FindEarlierArchive(store_, folder_, timeline.id, state));
+  const EarlierArchive earlier =
+      TRY(FindEarlierArchive(store_, folder_, options_.origin, timeline.id, state));
   if (timeline.id != backup_contract::kInitialTimeline && timeline.record.start_revision == 0 &&
       (!newest || !resumed.position)) {
     const std::uint32_t line = resumed.position ? resumed.position->line : resumed.next_line;
-    // A timeline that began in an earlier folder has its marker there.
-    const std::string parent = earlier.folders.empty() ? timeline.record.parent : "";
-    start = TRY(MarkFork(state, timelines, parent, line)).value_or(start);
+    start = TRY(MarkFork(state, timelines, timeline.record, !earlier.folders.empty(), line))
+                .value_or(start);
   }
   if (hooks_.on_marker) hooks_.on_marker();
   const auto line_at = [&](std::int64_t revision, snapshot::ArchiveTime at) {
@@ -179,10 +181,15 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
 
 Result<std::optional<std::int64_t>> Archiver::MarkFork(const ClusterState& state,
                                                        const snapshot::Timelines& timelines,
-                                                       const std::string& parent_timeline,
-                                                       std::uint32_t line) {
-  const auto fork = TRY(SearchFork(store_, folder_, timelines, parent_timeline, member_, state,
-                                   options_.find_key, options_.sealed_only));
+                                                       const backup_contract::Timeline& record,
+                                                       bool is_inherited, std::uint32_t line) {
+  // A timeline that began in an earlier folder has its marker there.
+  const auto origin = is_inherited ? backup_contract::FolderOrigin() : options_.origin;
+  const auto fork =
+      TRY(record.fork_revision != 0 && !IsNamedIn(origin.ancestors, "")
+              ? LocateFork(store_, folder_, timelines, record, origin, state)
+              : SearchFork(store_, folder_, timelines, is_inherited ? "" : record.parent, member_,
+                           state, options_.find_key, options_.sealed_only));
   if (!fork) return std::optional<std::int64_t>();
   ArchiveLine stored;
   stored.folder = folder_;

@@ -59,6 +59,7 @@ struct ArchiveOptions {
   std::string manifests{};    // see cluster_manifests.h
   // After an interruption, the archiver follows the cluster for this long, or until that fails.
   std::chrono::milliseconds stop_delay{0};
+  backup_contract::FolderOrigin origin{};  // as in SaveOptions
 };
 
 struct ArchiveProgress {
@@ -132,8 +133,8 @@ class Archiver {
   // Stores a fork marker in this line, and returns its revision; nullopt: no fork was found.
   Result<std::optional<std::int64_t>> MarkFork(const ClusterState& state,
                                                const snapshot::Timelines& timelines,
-                                               const std::string& parent_timeline,
-                                               std::uint32_t line);
+                                               const backup_contract::Timeline& record,
+                                               bool is_inherited, std::uint32_t line);
   void MoveTo(ArchivePosition position);
   void BeginLine();
 

@@ -35,6 +35,7 @@ Result<ClosedState> FindClosedState(objectstore::ObjectStore& store, const Close
   const backup_contract::Closing& closing = options.closing;
   QueryOptions query;
   query.timelines = options.timelines;
+  query.origin = options.origin;
   query.uids.emplace_back(snapshot::NameIn(options.folder));
   StoreContents contents = TRY(ReadCatalog(store, snapshot::FolderAbove(options.folder), query));
   contents.foreign.clear();
@@ -78,6 +79,7 @@ Status CloseTimeline(objectstore::ObjectStore& store, const io::Clock& clock,
       options.folder, closing,
       backup_contract::MakePosition(options.timelines, closing.timeline, closing.cluster_id,
                                     closing.revision)};
+  TRY(snapshot::StoreOrigin(store, options.origin));
   TRY(snapshot::StoreClosing(store, record));
   const std::string revision = "revision " + std::to_string(closing.revision);
   const bool has_backup = TRY(HasFinalBackup(store, closing));

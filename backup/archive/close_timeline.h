@@ -8,6 +8,7 @@
 
 #include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/folder_origin.h"
 #include "backup/objectstore/object_store.h"
 #include "foundation/io/clock.h"
 
@@ -18,6 +19,7 @@ struct CloseOptions {
   backup_contract::Closing closing{};
   std::vector<backup_contract::Timeline> timelines{};
   objectstore::Wait wait{};
+  backup_contract::FolderOrigin origin{};
 };
 
 // A closing with a handover and a backup is also stored as the offer. Errors: the store's;

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "backup/archive/store_positions.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate::backup::archive {
@@ -40,6 +41,17 @@ std::optional<snapshot::ArchiveTime> CaughtUpAt(const ArchiveLine& line, std::in
   return std::nullopt;
 }
 
+// Whether the cluster of `line` has taken this revision of `earlier`, which is in another folder.
+// nullopt: its folder does not say.
+std::optional<bool> HasInherited(const ArchiveLine& line, const ArchiveLine& earlier,
+                                 std::int64_t revision) {
+  if (!line.ancestors) return std::nullopt;
+  return std::ranges::any_of(*line.ancestors, [&](const backup_contract::FolderPosition& entry) {
+    return entry.folder == earlier.folder &&
+           revision <= LastInherited(entry.position, earlier.timeline, ToHex(earlier.cluster));
+  });
+}
+
 // The line that the marker of `line` names. If its own folder lacks it, the cluster was re-created
 // before the recovery, and the last earlier folder with that revision of the parent timeline has
 // it.
@@ -52,7 +64,8 @@ const ArchiveLine* FindMarkedLine(const std::vector<ArchiveLine>& lines, const A
         other.timeline == line.timeline || !other.Contains(marker.revision))
       continue;
     if (other.folder == line.folder) return &other;
-    if (other.timeline == parent_timeline && other.begin() <= marker.at &&
+    if (other.timeline == parent_timeline &&
+        HasInherited(line, other, marker.revision).value_or(other.begin() <= marker.at) &&
         snapshot::FolderAbove(other.folder) == snapshot::FolderAbove(line.folder) &&
         (earlier == nullptr || earlier->end() < other.end()))
       earlier = &other;
@@ -66,12 +79,30 @@ void AddMarkedForks(const StoreContents& contents, const snapshot::StoredTimelin
     if (line.folder != timeline.folder || line.timeline != timeline.id || line.forks.empty())
       continue;
     const ForkMarker& marker = line.forks.back();
-    const ArchiveLine* const parent = FindMarkedLine(contents.lines, line, timeline.record.parent);
+    const backup_contract::Timeline& record = timeline.record;
+    const ArchiveLine* const parent = FindMarkedLine(
+        contents.lines, line, record.fork_timeline.empty() ? record.parent : record.fork_timeline);
     const auto at = CaughtUpAt(line, marker.revision);
     if (parent == nullptr || !at) continue;
     forks.push_back(
         {&timeline, &line, parent->timeline, parent, marker.revision, marker.revision, *at});
   }
+}
+
+// The number of recorded forks that lead to the timeline.
+std::size_t CountGenerations(const StoreContents& contents,
+                             const snapshot::StoredTimeline& timeline) {
+  std::size_t count = 0;
+  for (const backup_contract::Timeline* record = &timeline.record;
+       count < contents.timelines.size(); ++count) {
+    const std::string& source = !record->source_timeline.empty() ? record->source_timeline
+                                : !record->fork_timeline.empty() ? record->fork_timeline
+                                                                 : record->parent;
+    const auto found = std::ranges::find(contents.timelines, source, &snapshot::StoredTimeline::id);
+    if (found == contents.timelines.end()) break;
+    record = &found->record;
+  }
+  return count;
 }
 
 bool IsSourceOf(const Origin& origin, const Fork& fork) {
@@ -197,7 +228,7 @@ const ArchiveLine* FindContinuedLine(const std::vector<ArchiveLine>& lines,
     const bool touches = line.segments.empty() ? line.last() == last
                                                : line.segments.front().first == last ||
                                                      line.segments.front().first - 1 == last;
-    if (last != 0 && touches && age(other) < age(line) &&
+    if (last != 0 && touches && HasInherited(line, other, last).value_or(age(other) < age(line)) &&
         (found == nullptr || age(*found) < age(other)))
       found = &other;
   }
@@ -258,7 +289,10 @@ std::vector<Fork> FindForks(const StoreContents& contents) {
     forks.push_back({&timeline, LineAfterRestore(contents, timeline), record.source_timeline,
                      nullptr, record.branch_revision, record.start_revision, timeline.start});
   }
-  std::ranges::stable_sort(forks, {}, [](const Fork& fork) { return fork.timeline->start; });
+  // A parent comes before its child, although its site's clock may have been ahead.
+  std::ranges::stable_sort(forks, {}, [&](const Fork& fork) {
+    return std::pair(CountGenerations(contents, *fork.timeline), fork.timeline->start);
+  });
   return forks;
 }
 

@@ -35,7 +35,7 @@ SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot:
                        Usable usable = Usable::kIntact);
 
 // Fork: where a timeline leaves its parent. A restore records that. After a recovery or an undo,
-// the archiver finds it (fork_search.h).
+// the archiver marks it (recorded_fork.h).
 struct Fork {
   const snapshot::StoredTimeline* timeline = nullptr;
   const ArchiveLine* line = nullptr;  // null: the timeline has no archive
@@ -48,7 +48,7 @@ struct Fork {
   bool HasParent(const std::string& folder, const std::string& id) const;
 };
 
-// Oldest first.
+// Parents first.
 std::vector<Fork> FindForks(const StoreContents& contents);
 
 // The line of an earlier folder at whose end `line` starts; nullptr: none.

@@ -6,6 +6,7 @@
 
 #include "backup/archive/lineage.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/lineage.h"
 #include "foundation/base/strings.h"
 
 namespace quorate::backup::archive {
@@ -20,10 +21,23 @@ bool IsOnTrace(const RecoveryRange& range, const Trace& trace) {
 
 std::int64_t LastKept(const StoreContents& contents, const Trace& tip,
                       const backup_contract::Position& position, const RecoveryRange& range) {
+  const backup_contract::FolderOrigin* const origin = contents.OriginOf(tip.folder);
+  if (origin != nullptr && range.folder != tip.folder &&
+      IsNamedIn(origin->ancestors, range.folder)) {
+    std::int64_t taken = 0;
+    for (const backup_contract::FolderPosition& entry : origin->ancestors) {
+      if (entry.folder == range.folder)
+        taken = std::max(taken, LastInherited(entry.position, range.timeline, range.cluster_id));
+    }
+    // A later restore may have gone back further.
+    const std::int64_t kept = LastInherited(position, range.timeline, range.cluster_id);
+    return std::min(taken, kept);
+  }
   // Only the line shows a recovery that has no record.
   if (range.folder == tip.folder && range.timeline == tip.timeline)
     return IsOnTrace(range, tip) ? tip.state.revision : 0;
   const bool is_relabeled = tip.timeline == backup_contract::kInitialTimeline &&
+                            origin == nullptr &&
                             MayHaveLostTimeline(contents, tip.folder, range.timeline);
   if (range.timeline != tip.timeline && !is_relabeled)
     return LastInherited(position, range.timeline, range.cluster_id);
@@ -54,11 +68,23 @@ Error WhyNotRestorable(StoreContents contents, const Trace& trace,
                              ", cannot be restored");
 }
 
+// A cluster may be backed up long after its data has moved on, so that time is not the data's.
+void EndAtDeparture(const StoreContents& contents, const Trace& tip, RecoveryRange& range) {
+  const backup_contract::FolderOrigin* const origin = contents.OriginOf(tip.folder);
+  if (origin == nullptr) return;
+  for (const backup_contract::FolderPosition& entry : origin->ancestors) {
+    const auto taken = snapshot::ParseArchiveTime(entry.time);
+    if (taken.ok() && range.folder != tip.folder &&
+        range.last <= LastInherited(entry.position, range.timeline, range.cluster_id))
+      range.until = std::min(range.until, *taken);
+  }
+}
+
 // A report has room for only a few points, and the best of each side must be among them.
-void OfferSides(const std::vector<Trace>& tips, NewestStates& newest) {
+void OfferSides(const Lineage& lineage, NewestStates& newest) {
   std::vector<std::string> described;
   auto next = newest.ends.begin();
-  for (const Trace& tip : tips) {
+  for (const Trace& tip : lineage.tips) {
     newest.sides.push_back(tip.folder);
     described.push_back(tip.folder + (tip.folder == newest.original ? " (the original, " : " (") +
                         "revision " + std::to_string(tip.state.revision) + " at " +
@@ -68,10 +94,11 @@ void OfferSides(const std::vector<Trace>& tips, NewestStates& newest) {
     });
     if (best != newest.ends.end()) std::rotate(next++, best, best + 1);
   }
-  newest.obstacle = failure::Ambiguous(
-      "the store has several clusters whose data has diverged, such as an original and a restored "
-      "copy that both kept running; specify " +
-      strings::Join(described, " or "));
+  const std::string problem =
+      lineage.is_given_up ? "a later cluster has given up this data, and has no backup of its own"
+                          : "the store has several clusters whose data has diverged, such as an "
+                            "original and a restored copy that both kept running";
+  newest.obstacle = failure::Ambiguous(problem + "; specify " + strings::Join(described, " or "));
 }
 
 }  // namespace
@@ -89,19 +116,26 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   }
   const Lineage lineage = FindLineage(contents, heads, now);
   const Trace& first = lineage.tips.front();
-  NewestStates newest{{}, first.folder, first.timeline, first.state.revision};
+  NewestStates newest{{}, first.folder};
   newest.idle_copies = lineage.idle_copies;
   newest.original = lineage.original;
   newest.records = CompleteRecords(contents);
-  newest.position = PositionOf(newest.records, first);
+  if (lineage.tips.size() == 1 && !lineage.is_given_up) {
+    newest.timeline = first.timeline;
+    newest.revision = first.state.revision;
+    newest.position = PositionOf(newest.records, first);
+  }
   for (const RecoveryRange& range : FindRecoveryRanges(contents)) newest.ends.push_back({range});
   for (const Trace& tip : lineage.tips) {
-    const backup_contract::Position position = PositionOf(newest.records, tip);
+    const backup_contract::Copy copy = CopyOf(contents, newest.records, tip);
+    if (!lineage.is_given_up) newest.copies.push_back(copy);
     for (RangeEnd& end : newest.ends) {
       // What a side has abandoned is no state of that side, even if a copy still has it.
       const std::string& folder = end.range.folder;
-      if (folder == tip.folder || std::ranges::count(lineage.tips, folder, &Trace::folder) == 0)
-        end.last_kept = std::max(end.last_kept, LastKept(contents, tip, position, end.range));
+      if (folder != tip.folder && std::ranges::count(lineage.tips, folder, &Trace::folder) > 0)
+        continue;
+      end.last_kept = std::max(end.last_kept, LastKept(contents, tip, copy.position, end.range));
+      EndAtDeparture(contents, tip, end.range);
     }
   }
   const auto tip_of = [&](const RangeEnd& end) -> const Trace& {
@@ -117,8 +151,8 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
     return std::tuple(is_newest(end), end.abandoned() ? 0 : end.range.last,
                       IsOnTrace(end.range, tip_of(end)), end.range.until, end.range.last);
   });
-  if (lineage.tips.size() > 1) {
-    OfferSides(lineage.tips, newest);
+  if (lineage.tips.size() > 1 || lineage.is_given_up) {
+    OfferSides(lineage, newest);
   } else if (newest.ends.empty() || !is_newest(newest.ends.front())) {
     newest.obstacle = WhyNotRestorable(contents, first, heads);
   }

@@ -26,7 +26,8 @@ struct RangeEnd {
 
 struct NewestStates {
   std::vector<RangeEnd> ends{};  // the least loss first
-  std::string folder{};          // of the newest state, as the next two; revision 0: unknown
+  std::string folder{};          // of the newest state, or of the side with the least loss
+  // Of the newest state, as is `position`. If the copies have diverged, there is none.
   std::string timeline{};
   std::int64_t revision = 0;
   std::optional<Error> obstacle{};  // why the first end is not that state
@@ -35,7 +36,8 @@ struct NewestStates {
   std::set<std::string> idle_copies{};  // this and the next as in Lineage
   std::string original{};
   TimelineRecords records{};
-  backup_contract::Position position{};  // of the newest state
+  backup_contract::Position position{};
+  std::vector<backup_contract::Copy> copies{};  // the newest one, or the sides
 };
 
 // `now` exposes wrong clocks (snapshot/recency.h).

@@ -61,20 +61,20 @@ bool IsOfLostHistory(const ArchiveLine& line, const snapshot::Entry& entry,
          entry.manifest.revision > line.segments.front().first;
 }
 
-// The credentials need not cover other clusters.
-template <typename Listing>
-Result<Listing> EmptyIfRefused(Result<Listing> listed) {
-  return listed.ok() || failure::IsTransient(listed.error()) ? std::move(listed) : Listing();
-}
-
-Result<std::vector<std::string>> ListSubfolders(objectstore::ObjectStore& store,
-                                                const std::string& folder) {
-  std::vector<std::string> folders = TRY(EmptyIfRefused(store.ListFolders(folder)));
-  for (std::string& name : folders) name.insert(0, snapshot::PrefixOf(folder));
-  return folders;
-}
-
 }  // namespace
+
+const backup_contract::FolderOrigin* StoreContents::OriginOf(const std::string& folder) const {
+  const auto found = origins.find(folder);
+  return found == origins.end() ? nullptr : &found->second;
+}
+
+bool StoreContents::PredatesOrigins(const std::string& folder) const {
+  return !origins.contains(folder) && FoldersOf(*this).contains(folder);
+}
+
+bool StoreContents::HasRecord(const std::string& timeline) const {
+  return std::ranges::count(timelines, timeline, &snapshot::StoredTimeline::id) > 0;
+}
 
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
                                    const ContentsOptions& options) {
@@ -82,11 +82,13 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   snapshot::BackupCollector backups;
   LineCollector lines;
   std::vector<std::string> closings;
+  std::vector<std::string> origins;
   bool cancelled = false;
   const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
     backups.Add(object);
     lines.Add(object);
     if (options.with_backups && snapshot::IsClosingKey(object.key)) closings.push_back(object.key);
+    if (snapshot::IsOriginKey(object.key)) origins.push_back(object.key);
     if (auto timeline = snapshot::ParseTimelineKey(object.key, object.size))
       contents.timelines.push_back(*timeline);
     cancelled = options.cancelled && options.cancelled();
@@ -100,6 +102,12 @@ Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::s
   for (snapshot::StoredTimeline& timeline : contents.timelines)
     TRY(snapshot::ReadRecord(store, timeline));
   for (const std::string& key : closings) TRY(snapshot::ReadClosing(store, key, contents.closings));
+  for (const std::string& key : origins)
+    TRY(snapshot::ReadOriginRecord(store, key, contents.origins));
+  for (ArchiveLine& line : contents.lines) {
+    const backup_contract::FolderOrigin* const origin = contents.OriginOf(line.folder);
+    if (origin != nullptr && !IsNamedIn(origin->ancestors, "")) line.ancestors = origin->ancestors;
+  }
   contents.damaged = snapshot::FindDamaged(store, backups.markers());
   snapshot::MarkDamaged(contents.damaged, contents.entries);
   MarkDamagedSegments(contents);
@@ -113,31 +121,8 @@ std::set<std::string> FoldersOf(const StoreContents& contents) {
   for (const ArchiveLine& line : contents.lines) folders.insert(line.folder);
   for (const snapshot::StoredTimeline& timeline : contents.timelines)
     folders.insert(timeline.folder);
+  for (const auto& [folder, origin] : contents.origins) folders.insert(folder);
   return folders;
-}
-
-Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
-                                              const std::string& folder) {
-  if (std::ranges::count(folder, '/') != 2) return std::vector<std::string>();
-  std::vector<std::string> siblings = TRY(ListSubfolders(store, snapshot::FolderAbove(folder)));
-  std::erase(siblings, folder);
-  return siblings;
-}
-
-Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id,
-                                         const std::string& first_namespace) {
-  std::vector<std::string> namespaces = TRY(ListSubfolders(store, ""));
-  std::erase(namespaces, first_namespace);
-  namespaces.insert(namespaces.begin(), first_namespace);
-  for (const std::string& name_space : namespaces) {
-    for (const std::string& name : TRY(ListSubfolders(store, name_space))) {
-      for (const std::string& folder : TRY(ListSubfolders(store, name))) {
-        const auto timelines = TRY(EmptyIfRefused(snapshot::ListTimelines(store, folder)));
-        if (std::ranges::count(timelines, id, &snapshot::StoredTimeline::id) != 0) return name;
-      }
-    }
-  }
-  return std::string();
 }
 
 void MarkDamagedSegments(StoreContents& contents) {

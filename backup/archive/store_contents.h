@@ -13,6 +13,7 @@
 #include "backup/archive/archive_catalog.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/closings.h"
+#include "backup/snapshot/origin_records.h"
 #include "backup/snapshot/timeline.h"
 
 namespace quorate::backup::archive {
@@ -27,6 +28,12 @@ struct StoreContents {
   std::set<std::string> foreign{};
   std::string current{};   // the folder of the cluster that asks; empty: unknown
   std::string moved_to{};  // a second NAMESPACE/NAME whose folders belong to the same cluster
+  snapshot::FolderOrigins origins{};
+
+  // nullptr for a folder of a release before 0.7, and for one that is not among the contents.
+  const backup_contract::FolderOrigin* OriginOf(const std::string& folder) const;
+  bool PredatesOrigins(const std::string& folder) const;  // it has data, but no origin
+  bool HasRecord(const std::string& timeline) const;
 };
 
 struct ContentsOptions {
@@ -38,17 +45,8 @@ struct ContentsOptions {
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
                                    const ContentsOptions& options = {});
 
-// The folders that have a backup, a line or a timeline. Pure.
+// The folders that have a backup, a line, a timeline or an origin. Pure.
 std::set<std::string> FoldersOf(const StoreContents& contents);
-
-// For NAMESPACE/NAME/UID, the other folders of that name, if the credentials may list them.
-Result<std::vector<std::string>> ListSiblings(objectstore::ObjectStore& store,
-                                              const std::string& folder);
-
-// The first NAMESPACE/NAME with a record of this timeline; empty: none that the credentials may
-// list. It lists no backups or segments.
-Result<std::string> FindNameWithTimeline(objectstore::ObjectStore& store, const std::string& id,
-                                         const std::string& first_namespace);
 
 // Flags the segments in contents.damaged. Pure.
 void MarkDamagedSegments(StoreContents& contents);

@@ -4,7 +4,6 @@
 #include <map>
 
 #include "backup/archive/origins.h"
-#include "backup/snapshot/unrecorded_history.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate::backup::archive {
@@ -72,15 +71,6 @@ std::int64_t LastInherited(const backup_contract::Position& position, const std:
       std::ranges::find(position.spans, backup_contract::TimelineKey(timeline, cluster_id),
                         &backup_contract::Span::timeline);
   return span == position.spans.end() ? 0 : span->last;
-}
-
-bool MayHaveLostTimeline(const StoreContents& contents, const std::string& folder,
-                         const std::string& timeline) {
-  return timeline != kInitialTimeline &&
-         std::ranges::all_of(contents.timelines, [&](const snapshot::StoredTimeline& stored) {
-           return stored.id != timeline ||
-                  (stored.folder != folder && snapshot::MayBeLabeledInitial(stored.record));
-         });
 }
 
 }  // namespace quorate::backup::archive

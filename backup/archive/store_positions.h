@@ -24,9 +24,4 @@ backup_contract::Position PositionOf(const TimelineRecords& records, const Trace
 std::int64_t LastInherited(const backup_contract::Position& position, const std::string& timeline,
                            const std::string& cluster_id);
 
-// Whether the data that `folder` labels "initial" may be on `timeline`, if the cluster IDs are
-// equal. See backup/snapshot/unrecorded_history.h.
-bool MayHaveLostTimeline(const StoreContents& contents, const std::string& folder,
-                         const std::string& timeline);
-
 }  // namespace quorate::backup::archive

@@ -7,15 +7,11 @@
 #include "backup/archive/inherited_history.h"
 #include "backup/archive/segment_keys.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/ancestor_search.h"
 #include "backup/snapshot/object_names.h"
 
 namespace quorate::backup::archive {
 namespace {
-
-bool HasRecord(const StoreContents& contents, const std::string& id) {
-  return std::ranges::find(contents.timelines, id, &snapshot::StoredTimeline::id) !=
-         contents.timelines.end();
-}
 
 // Whether the contents have the record of a timeline, and of those between it and `ancestor`.
 bool HasRecordsSince(const StoreContents& contents, std::string id, const std::string& ancestor) {
@@ -29,14 +25,6 @@ bool HasRecordsSince(const StoreContents& contents, std::string id, const std::s
   return false;
 }
 
-// Whether the restored backup is there, but not the later timeline that the restore has replayed.
-bool LacksReplayedTimeline(const StoreContents& contents, const backup_contract::Timeline& record) {
-  const auto backup =
-      std::ranges::find(contents.entries, record.source, &snapshot::Entry::location);
-  return backup != contents.entries.end() && backup->timeline != record.source_timeline &&
-         !HasRecord(contents, record.source_timeline);
-}
-
 // Of clusters that have diverged, the one that asks is on a timeline that it knows.
 std::string FolderOfCaller(const StoreContents& contents, const QueryOptions& options) {
   const NewestStates newest = ResolveNewest(contents, options.now);
@@ -45,6 +33,7 @@ std::string FolderOfCaller(const StoreContents& contents, const QueryOptions& op
   std::vector<std::string> known = {backup_contract::kInitialTimeline};
   for (const backup_contract::Timeline& record : options.timelines) known.push_back(record.id);
   std::string own = newest.folder;
+  if (contents.OriginOf(options.origin.folder) != nullptr) return options.origin.folder;
   for (const std::string& id : known) {
     for (const std::string& folder : folders) {
       if (snapshot::LiveTimeline(contents.timelines, folder).id == id) own = folder;
@@ -64,11 +53,11 @@ Status AddGivenTimelines(const std::string& folder, const QueryOptions& options,
               : snapshot::PrefixOf(folder) + options.uids.back();
   for (const backup_contract::Timeline& record : options.timelines) {
     for (snapshot::StoredTimeline& stored : contents.timelines) {
-      if (stored.id != record.id || stored.record.start_revision != 0) continue;
+      if (stored.id != record.id || StartRevisionOf(stored.record) != 0) continue;
       stored.record = record;
       stored.bytes = 0;
     }
-    if (HasRecord(contents, record.id)) continue;
+    if (contents.HasRecord(record.id)) continue;
     const auto start = TRY(snapshot::ParseArchiveTime(record.start));
     contents.timelines.push_back({own, start, record.id, 0, record});
   }
@@ -95,51 +84,34 @@ Status AddForeign(objectstore::ObjectStore& store, const std::string& folder,
   for (snapshot::StoredTimeline& timeline : more->timelines) {
     if (added.contains(timeline.folder)) contents.timelines.push_back(std::move(timeline));
   }
+  contents.origins.merge(more->origins);
   std::ranges::move(more->closings, std::back_inserter(contents.closings));
   contents.foreign.merge(added);
   return {};
 }
 
-// A cluster that was re-created continues a folder of its name. A parent timeline is usually in the
-// restored backup's folder, or in that of another UID. If the parent had no backup of its own yet,
-// it can have any name.
+// Follows the origins. Only a folder without one needs a search.
 Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
                     StoreContents& contents) {
   std::set<std::string> listed = {folder};
-  std::set<std::string> names = {folder};
-  std::set<std::string> sought;
   const auto add = [&](const std::string& other) {
     const bool known = (other + "/").starts_with(snapshot::PrefixOf(folder));
-    return known || other.empty() || !listed.insert(other).second
+    return known || !objectstore::CheckKey(other).ok() || !listed.insert(other).second
                ? Status()
                : AddForeign(store, other, contents);
   };
-  const auto add_siblings = [&](const std::string& other) -> Status {
-    if (!names.insert(snapshot::FolderAbove(other)).second) return {};
-    for (const std::string& sibling : TRY(ListSiblings(store, other))) TRY(add(sibling));
-    return {};
-  };
-  TRY(add_siblings(folder));
-  for (std::size_t next = 0; next < contents.timelines.size();) {
-    const snapshot::StoredTimeline timeline = contents.timelines[next++];  // `add` moves them
-    const backup_contract::Timeline& record = timeline.record;
-    if (snapshot::ForkPointOf(record).empty() || !objectstore::CheckKey(record.source).ok())
-      continue;
-    const std::string source = snapshot::FolderAbove(record.source);
-    TRY(add(source));
-    TRY(add_siblings(source));
-    if (record.source_timeline == backup_contract::kInitialTimeline ||
-        HasRecord(contents, record.source_timeline))
-      continue;
-    TRY(add(snapshot::FolderAbove(source)));
-    TRY(add(snapshot::FolderAbove(timeline.folder)));
-    if (!LacksReplayedTimeline(contents, record) || !sought.insert(record.source_timeline).second)
-      continue;
-    const std::string name_space = timeline.folder.substr(0, timeline.folder.find('/'));
-    const std::string parent = TRY(FindNameWithTimeline(store, record.source_timeline, name_space));
-    TRY(add(parent));
+  bool is_recorded = true;
+  for (std::size_t known = 0; known != listed.size();) {
+    known = listed.size();
+    for (const auto& [own, origin] : snapshot::FolderOrigins(contents.origins)) {
+      is_recorded &= !IsNamedIn(origin.ancestors, "");
+      for (const backup_contract::FolderPosition& entry : origin.ancestors) TRY(add(entry.folder));
+    }
   }
-  return {};
+  const std::set<std::string> folders = FoldersOf(contents);
+  is_recorded &= folders.empty() ? std::ranges::count(folder, '/') != 2
+                                 : folders.size() == contents.origins.size();
+  return is_recorded ? Status() : SearchAncestors(store, folder, contents, add);
 }
 
 // Until a re-created cluster has stored data, its timeline ends in the folder of an earlier UID.
@@ -167,7 +139,14 @@ Status AddMovedCluster(objectstore::ObjectStore& store, const std::string& folde
   const auto is_moved = [&](const std::string& other) {
     return snapshot::FolderAbove(other) == name;
   };
+  const auto is_in_source = [&](const backup_contract::FolderPosition& entry) {
+    return snapshot::FolderAbove(entry.folder) == folder;
+  };
   const bool descends = std::ranges::any_of(both.timelines, [&](const auto& timeline) {
+    const backup_contract::FolderOrigin* const origin = both.OriginOf(timeline.folder);
+    if (is_moved(timeline.folder) && origin != nullptr &&
+        std::ranges::any_of(origin->ancestors, is_in_source))
+      return true;
     return is_moved(timeline.folder) &&
            (timeline.record.source.starts_with(snapshot::PrefixOf(folder)) ||
             std::ranges::any_of(contents.timelines, [&](const auto& parent) {
@@ -216,8 +195,7 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
   std::string folder = snapshot::FolderAbove(backup.location);
   const StoreContents own = TRY(ReadAround(store, folder, backup, options));
   Result<RestorePlan> plan = ChoosePlanFromBackup(own, target);
-  if (!plan.ok() && plan.error().code == Code::kNotFound &&
-      !TRY(ListSiblings(store, folder)).empty()) {
+  if (!plan.ok() && plan.error().code == Code::kNotFound && std::ranges::count(folder, '/') == 2) {
     const auto name = ReadAround(store, snapshot::FolderAbove(folder), backup, {});
     if (!name.ok() && failure::IsTransient(name.error())) return name.error();
     auto continued = name.ok() ? ChoosePlanFromBackup(*name, target) : plan;
@@ -231,7 +209,7 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
     if (!contents.ok())
       return failure::IsTransient(contents.error()) ? contents.error() : plan.error();
     found = HasRecordsSince(*contents, target.timeline, own.entries.front().timeline);
-    if (HasRecord(*contents, target.timeline)) plan = ChoosePlanFromBackup(*contents, target);
+    if (contents->HasRecord(target.timeline)) plan = ChoosePlanFromBackup(*contents, target);
   }
   return plan;
 }
@@ -264,6 +242,9 @@ Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::str
 Result<StoreContents> ReadCatalog(objectstore::ObjectStore& store, const std::string& folder,
                                   const QueryOptions& options) {
   StoreContents contents = TRY(ReadContents(store, folder));
+  const bool is_own_name = options.origin.folder.starts_with(snapshot::PrefixOf(folder));
+  if (options.origin.known() && is_own_name && !options.timelines.empty())
+    contents.origins.emplace(options.origin.folder, options.origin);
   for (const std::string& other : FoldersOf(contents)) {
     const bool own = options.uids.empty() ||
                      std::ranges::find(options.uids, snapshot::NameIn(other)) != options.uids.end();

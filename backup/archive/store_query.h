@@ -14,8 +14,9 @@ struct QueryOptions {
   KeyCheck is_usable{};  // empty: keys are not checked
   snapshot::ArchiveTime now = snapshot::ArchiveTime::max();
   std::vector<backup_contract::Timeline> timelines{};  // the cluster's; the store may lack some
-  std::vector<std::string> uids{};  // the cluster's, the current one last; empty: any
-  std::string new_cluster{};        // see backup_contract::kNewClusterVariable
+  std::vector<std::string> uids{};         // the cluster's, the current one last; empty: any
+  backup_contract::FolderOrigin origin{};  // the cluster's; the store may lack it
+  std::string new_cluster{};               // see backup_contract::kNewClusterVariable
 };
 
 // The contents of a folder ("": the whole store) and of the folders that its timelines were forked

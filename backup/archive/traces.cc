@@ -57,7 +57,8 @@ std::vector<Trace> FindTraces(const StoreContents& contents) {
              trace.state.time < timeline.start + std::chrono::minutes(5);
     });
     if (std::ranges::none_of(traces, is_on_it))
-      traces.push_back({timeline.folder, timeline.id, {timeline.start, start, ""}});
+      traces.push_back(
+          {timeline.folder, timeline.id, {timeline.start, StartRevisionOf(timeline.record), ""}});
   }
   std::erase_if(traces, [&](const Trace& trace) {
     return contents.foreign.contains(trace.folder) ||

@@ -11,12 +11,13 @@ namespace quorate::backup_contract {
 namespace {
 
 constexpr std::size_t kTimelineIdBytesMax = 63;
-constexpr std::array<std::pair<const char*, std::int64_t Timeline::*>, 2> kRevisionFields = {{
+constexpr std::array<std::pair<const char*, std::int64_t Timeline::*>, 3> kRevisionFields = {{
     {"branchRevision", &Timeline::branch_revision},
     {"startRevision", &Timeline::start_revision},
+    {"forkRevision", &Timeline::fork_revision},
 }};
 
-constexpr std::array<std::pair<const char*, std::string Timeline::*>, 8> kTextFields = {{
+constexpr std::array<std::pair<const char*, std::string Timeline::*>, 10> kTextFields = {{
     {"id", &Timeline::id},
     {"parent", &Timeline::parent},
     {"cause", &Timeline::cause},
@@ -25,6 +26,8 @@ constexpr std::array<std::pair<const char*, std::string Timeline::*>, 8> kTextFi
     {"sourceTimeline", &Timeline::source_timeline},
     {"sourceClusterId", &Timeline::source_cluster},
     {"parentClusterId", &Timeline::parent_cluster},
+    {"forkTimeline", &Timeline::fork_timeline},
+    {"forkClusterId", &Timeline::fork_cluster},
 }};
 
 Error BadTimeline(const std::string& why) {

@@ -33,6 +33,11 @@ struct Timeline {
   // are empty before release 0.6, and parent_cluster also if the cluster had no data before.
   std::string source_cluster{};
   std::string parent_cluster{};
+  // Since release 0.7, the state from which a recovery, an undo or outdated volumes went on. They
+  // keep its revisions. Release 0.6 would take the fields above for those of a restore.
+  std::string fork_timeline{};
+  std::string fork_cluster{};
+  std::int64_t fork_revision = 0;  // 0 until the members have reported it
 
   bool operator==(const Timeline&) const = default;
 };
@@ -41,6 +46,7 @@ struct Timeline {
 inline constexpr const char* kInitialTimeline = "initial";
 
 inline constexpr const char* kCauseRestore = "Restore";
+inline constexpr const char* kCauseAdoption = "Adoption";  // of volumes that may be outdated
 inline constexpr const char* kCauseQuorumRecovery = "QuorumRecovery";
 
 // A JSON object, and a JSON array of them. Errors: kInvalidArgument, naming the bad field.

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "foundation/base/strings.h"
@@ -19,8 +20,9 @@ enum class Answer : std::uint8_t { kYes, kNo, kMaybe };
 // An earlier release drops the fields that it does not know, so the most complete copy counts.
 const Timeline* FindRecord(const std::vector<Timeline>& records, const std::string& id) {
   const auto detail = [](const Timeline& record) {
-    return std::pair(record.source_cluster.size() + record.parent_cluster.size(),
-                     record.start_revision);
+    return std::tuple(record.fork_revision,
+                      record.source_cluster.size() + record.parent_cluster.size(),
+                      record.start_revision);
   };
   const Timeline* found = nullptr;
   for (const Timeline& record : records) {
@@ -43,20 +45,24 @@ std::optional<std::int64_t> LastOn(const std::vector<Span>& spans, const std::st
   return last;
 }
 
+// What the timeline has inherited.
+Span SourceOf(const Timeline& record) {
+  if (record.fork_revision != 0)
+    return {TimelineKey(record.fork_timeline, record.fork_cluster), 0, record.fork_revision};
+  return {TimelineKey(record.source_timeline, record.source_cluster), 0, record.branch_revision};
+}
+
 std::vector<Span> SpanAndAncestors(const std::vector<Timeline>& records, Span span) {
   std::vector<Span> spans;
   while (!LastOn(spans, span.timeline)) {  // damaged records may form a cycle
     const Timeline* const record = FindRecord(records, span.timeline);
     if (IsRoot(span)) span.start = kEmptyRevision;
-    if (record != nullptr) span.start = record->start_revision;
+    const Span source = record == nullptr ? Span() : SourceOf(*record);
+    if (record != nullptr) span.start = StartRevisionOf(*record);
     spans.push_back(span);
-    if (record == nullptr || record->source_timeline.empty() || record->branch_revision == 0 ||
-        span.timeline == kInitialTimeline)
-      break;
+    if (source.timeline.empty() || source.last == 0 || span.timeline == kInitialTimeline) break;
     // A recovery keeps the revisions of its source, so a later fork may be below its start.
-    const std::int64_t inherited =
-        spans.size() == 1 ? record->branch_revision : std::min(record->branch_revision, span.last);
-    span = {TimelineKey(record->source_timeline, record->source_cluster), 0, inherited};
+    span = {source.timeline, 0, spans.size() == 1 ? source.last : std::min(source.last, span.last)};
   }
   return spans;
 }
@@ -67,6 +73,8 @@ std::vector<Span> FindReplaced(const std::vector<Timeline>& records, std::vector
   for (std::size_t next = 0; next < pending.size(); ++next) {
     const Timeline* const record = FindRecord(records, pending[next].timeline);
     if (record == nullptr || !visited.insert(record->id).second) continue;
+    // Nobody need have approved it. The folder's origin says what the user has given up.
+    if (record->cause == kCauseAdoption && !record->fork_timeline.empty()) continue;
     const std::string parent = TimelineKey(record->parent, record->parent_cluster);
     if (parent.empty() || parent == kInitialTimeline) continue;
     for (const Span& span : SpanAndAncestors(records, {parent, 0, kAnyRevision})) {
@@ -155,6 +163,10 @@ std::string TimelineKey(const std::string& timeline, const std::string& cluster_
                                                              : timeline;
 }
 
+std::int64_t StartRevisionOf(const Timeline& record) {
+  return record.fork_revision != 0 ? record.fork_revision : record.start_revision;
+}
+
 Position MakePosition(const std::vector<Timeline>& records, const std::string& timeline,
                       const std::string& cluster_id, std::int64_t revision) {
   const std::string key = TimelineKey(timeline.empty() ? kInitialTimeline : timeline, cluster_id);
@@ -178,6 +190,16 @@ Order Compare(const Position& first, const Position& second) {
 bool Contains(const Position& first, const Position& second) {
   const Order order = Compare(first, second);
   return order == Order::kSame || order == Order::kContains;
+}
+
+std::int64_t CountMissing(const Position& copy, const Position& other) {
+  std::int64_t count = 0;
+  for (const Span& span : other.spans) {
+    const auto has = LastOn(copy.spans, span.timeline);
+    count += std::max<std::int64_t>(0, span.last - std::max(span.start, has.value_or(0)));
+    if (has) break;
+  }
+  return count;
 }
 
 std::string FormatPosition(const Position& position) {

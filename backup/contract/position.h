@@ -1,5 +1,5 @@
 // Position: which writes a copy of the data has. Volumes, members, backups and archives all have
-// one, and Compare() is the only function that ranks them.
+// one, and Compare() ranks them. Between folders, see also folder_origin.h.
 //
 //   Position volume = MakePosition(timelines, "9f3c01ab", cluster_id, 1000000420);
 //   if (Contains(volume, restore_point.position)) ...
@@ -47,6 +47,9 @@ struct Position {
 // of releases before 0.6 lack that ID, and such a key is comparable with no other.
 std::string TimelineKey(const std::string& timeline, const std::string& cluster_id);
 
+// The revision of the timeline before its first write; 0: unknown.
+std::int64_t StartRevisionOf(const Timeline& record);
+
 // The position of a copy that ends exactly at `revision`. `records` may be in any order, and may
 // include those of other clusters.
 Position MakePosition(const std::vector<Timeline>& records, const std::string& timeline,
@@ -63,6 +66,8 @@ Order Compare(const Position& first, const Position& second);
 
 // Whether Compare() gives kSame or kContains, so that taking `first` needs no approval.
 bool Contains(const Position& first, const Position& second);
+// How many revisions of `other` the copy is known to lack. It orders copies that have diverged.
+std::int64_t CountMissing(const Position& copy, const Position& other);
 
 // A short text for reports, which leaves out distant ancestors. An unknown position is "", and any
 // text that cannot be read is an unknown position.

@@ -11,6 +11,35 @@ namespace quorate::backup_contract {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(RestorePoint, location, timeline, revision, time, abandoned)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Obstacle, reason, message)
 
+namespace {
+
+constexpr std::size_t kReportedCopiesMax = 3;
+
+nlohmann::json CopiesToJson(const std::vector<Copy>& copies) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const Copy& copy : copies) {
+    if (list.size() == kReportedCopiesMax) break;
+    nlohmann::json item = {{"folder", copy.folder}, {"position", FormatPosition(copy.position)}};
+    if (copy.has_origin) item["hasOrigin"] = true;
+    if (copy.shares_timeline) item["sharesTimeline"] = true;
+    if (copy.has_stopped) item["hasStopped"] = true;
+    list.push_back(std::move(item));
+  }
+  return list;
+}
+
+std::vector<Copy> CopiesFromJson(const nlohmann::json& list) {
+  std::vector<Copy> copies;
+  for (const nlohmann::json& item : list) {
+    copies.push_back({item.value("folder", ""), ParsePosition(item.value("position", "")),
+                      item.value("hasOrigin", false), item.value("sharesTimeline", false),
+                      item.value("hasStopped", false)});
+  }
+  return copies;
+}
+
+}  // namespace
+
 std::string FormatResolution(const Resolution& resolution) {
   constexpr std::size_t kObstacleBytesMax = 1000;
   constexpr std::size_t kReportBytesMax = 4000;
@@ -25,12 +54,16 @@ std::string FormatResolution(const Resolution& resolution) {
     json["obstacle"] = Obstacle{obstacle->reason, obstacle->message.substr(0, kObstacleBytesMax)};
   }
   if (resolution.has_stopped) json["hasStopped"] = true;
+  if (resolution.copies) json["copies"] = CopiesToJson(*resolution.copies);
+  if (!resolution.archive_end.empty()) json["archiveEnd"] = resolution.archive_end;
+  while (DumpJson(json).size() > kReportBytesMax && json["points"].size() > 1)
+    json["points"].erase(json["points"].size() - 1);
   const auto add_position = [&](nlohmann::json& object, const Position& position) {
     object["position"] = FormatPosition(position);
     if (!position.known() || DumpJson(json).size() > kReportBytesMax) object.erase("position");
   };
   add_position(json, resolution.newest);
-  for (std::size_t i = 0; i < resolution.points.size(); ++i)
+  for (std::size_t i = 0; i < json["points"].size(); ++i)
     add_position(json["points"][i], resolution.points[i].position);
   return DumpJson(json) + "\n";
 }
@@ -47,6 +80,8 @@ Result<Resolution> ParseResolution(std::string_view report) {
     }
     resolution.newest = ParsePosition(json.value("position", ""));
     resolution.has_stopped = json.value("hasStopped", false);
+    if (json.contains("copies")) resolution.copies = CopiesFromJson(json.at("copies"));
+    resolution.archive_end = json.value("archiveEnd", "");
     resolution.archived_at = json.value("archivedAt", "");
     json.at("newestRevision").get_to(resolution.newest_revision);
     if (json.contains("obstacle")) resolution.obstacle = json.at("obstacle").get<Obstacle>();

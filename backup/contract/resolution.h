@@ -6,6 +6,7 @@
 // Thread: constants and pure functions.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -13,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/contract/folder_origin.h"
 #include "backup/contract/position.h"
 #include "foundation/base/result.h"
 
@@ -79,20 +81,28 @@ struct Obstacle {
   bool operator==(const Obstacle&) const = default;
 };
 
+// An archiver writes at least every 30 seconds, unless its interval is longer.
+inline constexpr std::chrono::minutes kArchiverSilenceMax{2};
+
 // A report must fit into the 4096 bytes of a pod's termination message.
 inline constexpr std::size_t kRestorePointsMax = 5;
 
 struct Resolution {
   std::vector<RestorePoint> points{};  // the least loss first
-  // The newest revision of the live timeline that the store knows, restorable or not; 0: none.
+  // The newest revision of the live timeline that the store knows, restorable or not; 0: none,
+  // or the copies have diverged.
   std::int64_t newest_revision = 0;
   std::optional<Obstacle> obstacle{};
   // When the source was last archived, if that is so recent that it may still be running.
   std::string archived_at{};
-  Position newest{};  // of the state with newest_revision
-  // The cluster with that state has closed its timeline there, or its archiver has stopped.
+  Position newest{};  // of the state with newest_revision; unknown if the copies have diverged
+  // The cluster with that state has closed its timeline there. For data of releases before 0.7, a
+  // silent archive counts too.
   bool has_stopped = false;
-
+  // The copies that no other contains and that nobody has given up: one, unless they have diverged.
+  // Those that kOriginVariable accounts for are left out. nullopt before release 0.7.
+  std::optional<std::vector<Copy>> copies{};
+  std::string archive_end{};  // of those copies, by their clocks; it changes while one of them runs
   bool operator==(const Resolution&) const = default;
 };
 

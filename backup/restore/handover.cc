@@ -54,6 +54,58 @@ bool EndsWith(const Resolved& resolved, const snapshot::StoredClosing& record) {
                                record.closing.revision >= resolution.newest_revision);
 }
 
+bool IsAmbiguous(const backup_contract::Resolution& resolution) {
+  return resolution.obstacle &&
+         resolution.obstacle->reason == backup_contract::kReasonAmbiguousSource;
+}
+
+// A closing may show that a copy has more than its store can restore.
+void CloseCopies(const snapshot::StoredClosing& record, bool has_stopped,
+                 std::vector<backup_contract::Copy>& copies) {
+  if (!record.position.known()) return;
+  if (copies.empty()) copies.push_back({record.folder, record.position});
+  for (backup_contract::Copy& copy : copies) {
+    if (!copy.position.known() || !backup_contract::Contains(record.position, copy.position) ||
+        std::ranges::count(record.position.spans, copy.position.spans.front().timeline,
+                           &backup_contract::Span::timeline) == 0)
+      continue;
+    copy.has_stopped |= has_stopped;
+    if (backup_contract::Contains(copy.position, record.position)) continue;
+    if (copy.folder != record.folder) copy.shares_timeline = false;
+    copy.folder = record.folder;
+    copy.position = record.position;
+  }
+}
+
+// The caller cannot see the ancestors of its ancestors.
+Status DropKnownCopies(objectstore::ObjectStore& store, const backup_contract::FolderOrigin& given,
+                       backup_contract::Resolution& resolution) {
+  if (!given.known() || !resolution.copies) return {};
+  const backup_contract::FolderOrigin origin = TRY(snapshot::CompleteOrigin(store, given));
+  std::erase_if(*resolution.copies, [&](const backup_contract::Copy& copy) {
+    return Covers(origin.ancestors, copy) || Covers(origin.given_up, copy);
+  });
+  return {};
+}
+
+// The folders of the NAMESPACE/NAME `taker` that record the handover themselves.
+Result<std::set<std::string>> FindOwnFolders(objectstore::ObjectStore& store,
+                                             const std::string& taker, const std::string& source,
+                                             const std::string& handover) {
+  std::set<std::string> folders;
+  if (!IsClusterName(taker)) return folders;
+  const auto uids = store.ListFolders(taker);
+  if (!uids.ok()) {
+    if (failure::IsTransient(uids.error())) return uids.error();
+    return folders;
+  }
+  for (const std::string& uid : *uids) {
+    const auto origin = TRY(snapshot::ReadOrigin(store, snapshot::PrefixOf(taker) + uid));
+    if (HasHandover(origin, source, handover)) folders.insert(origin.folder);
+  }
+  return folders;
+}
+
 void ApplyClosings(const StopHistory& history, const std::string& path,
                    const std::vector<std::string>& uids, Resolved& resolved) {
   backup_contract::Resolution& resolution = resolved.resolution;
@@ -61,8 +113,10 @@ void ApplyClosings(const StopHistory& history, const std::string& path,
     const bool is_asked_for =
         (record.folder + "/").starts_with(path + "/") &&
         (uids.empty() || std::ranges::count(uids, snapshot::NameIn(record.folder)) != 0);
-    if (!is_asked_for && record.folder != resolved.folder) continue;
-    if (!EndsWith(resolved, record) || history.HasContinued(record)) continue;
+    if ((!is_asked_for && record.folder != resolved.folder) || history.HasContinued(record))
+      continue;
+    if (resolution.copies) CloseCopies(record, !history.HasReopened(record), *resolution.copies);
+    if (IsAmbiguous(resolution) || !EndsWith(resolved, record)) continue;
     resolution.newest = record.position;
     resolution.newest_revision = record.closing.revision;
     resolution.has_stopped |= !history.HasReopened(record);
@@ -95,6 +149,7 @@ Result<ResolvedNewest> ResolveAgainst(const StopHistory& history, objectstore::O
                                       const std::string& path, const SourceOptions& options) {
   ResolvedNewest newest{TRY(Resolve(store, path, {}, options))};
   ApplyClosings(history, path, options.query.uids, newest.resolved);
+  TRY(DropKnownCopies(store, options.query.origin, newest.resolved.resolution));
   if (!IsClusterName(path)) return newest;
   const std::string& taker = options.query.new_cluster;
   const auto move = FindBlockingMove(history, newest.resolved, taker.empty() ? path : taker);
@@ -108,9 +163,20 @@ Result<ResolvedNewest> ResolveAgainst(const StopHistory& history, objectstore::O
   return newest;
 }
 
+// The source's objects may have been deleted since the move. `own` is from FindOwnFolders.
 Route FindRoute(const StopHistory& history, const snapshot::HandoverRecords& records,
-                snapshot::Handover handover, const std::string& taker) {
+                snapshot::Handover handover, const std::string& taker,
+                const std::set<std::string>& own) {
   Route route;
+  if (!own.empty() && (!handover.offer || handover.state.receipts.empty())) {
+    route.folder = taker;
+    for (const std::string& folder : own) route.uids.emplace_back(snapshot::NameIn(folder));
+    for (const Move& later : history.StandingMoves()) {
+      if (!route.obstacle && own.contains(later.source.folder))
+        route.obstacle = HandedOverBy(later);
+    }
+    return route;
+  }
   if (handover.offer) {
     const std::set<std::string> descendants =
         history.DescendantsOf({*handover.offer, true, handover.state});
@@ -146,6 +212,7 @@ Route FindRoute(const StopHistory& history, const snapshot::HandoverRecords& rec
 SourceOptions OptionsAlong(const Route& route, SourceOptions options) {
   options.query.new_cluster.clear();
   options.query.timelines.clear();
+  options.query.origin = {};
   options.query.uids = route.uids;
   // The last UID is that of the cluster that asks, which has no folder yet.
   if (!route.uids.empty()) options.query.uids.emplace_back("new");
@@ -201,10 +268,11 @@ Result<ResolvedNewest> ResolveWithClosings(objectstore::ObjectStore& store, cons
   if (handover.empty()) return ResolveAgainst(history, store, path, options);
   const auto records = TRY(snapshot::HandoverRecords::Open(store, path, handover));
   const snapshot::Handover stored = TRY(records.Read());
-  const Route route = FindRoute(history, records, stored, taker);
+  const Route route =
+      FindRoute(history, records, stored, taker, TRY(FindOwnFolders(store, taker, path, handover)));
   ResolvedNewest newest{{}, handover};
   backup_contract::Resolution& resolution = newest.resolved.resolution;
-  if (stored.offer) {
+  if (!route.folder.empty()) {
     newest.resolved = TRY(Resolve(store, route.folder, {}, OptionsAlong(route, options)));
     ApplyClosings(history, route.folder, route.uids, newest.resolved);
   }
@@ -240,13 +308,17 @@ Result<HandoverSource> AwaitHandover(objectstore::ObjectStore& store,
   const auto records =
       TRY(snapshot::HandoverRecords::Open(store, request.source, request.handover));
   snapshot::Handover handover = TRY(records.Read());
-  if (handover.state.receipts.empty() && !handover.state.withdrawn) TRY(records.CheckAccess());
-  if (IsPending(handover)) {
+  const std::string& taker = options.query.new_cluster;
+  const auto own = TRY(FindOwnFolders(store, taker, request.source, request.handover));
+  if (own.empty() && handover.state.receipts.empty() && !handover.state.withdrawn)
+    TRY(records.CheckAccess());
+  if (own.empty() && IsPending(handover)) {
     TRY(CheckKeyOfSource(store, request.source, options.keys));
     handover = TRY(PollForOffer(records, request));
   }
-  const StopHistory history = TRY(StopHistory::Read(store, {request.source}));
-  const Route route = FindRoute(history, records, handover, options.query.new_cluster);
+  const StopHistory history =
+      TRY(StopHistory::Read(store, {request.source, own.empty() ? "" : taker}));
+  const Route route = FindRoute(history, records, handover, taker, own);
   if (route.obstacle) return *route.obstacle;
   const SourceOptions along = OptionsAlong(route, options);
   if (!route.offer)

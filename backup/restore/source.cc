@@ -5,6 +5,7 @@
 #include "backup/archive/inherited_history.h"
 #include "backup/archive/lineage.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/stop_guesses.h"
 #include "backup/restore/confirm_damage.h"
 #include "backup/snapshot/object_names.h"
 #include "foundation/base/strings.h"
@@ -44,12 +45,21 @@ Status CheckLatestOfName(objectstore::ObjectStore& store, const snapshot::Entry&
         ", a backup of a restored copy whose original kept running; specify " + newest.folder +
         "/latest or " + folder + "/latest");
   }
+  const auto has_backup = [&](const std::string& other) {
+    return std::ranges::any_of(contents.entries, [&](const snapshot::Entry& entry) {
+      return snapshot::FolderAbove(entry.location) == other;
+    });
+  };
+  const backup_contract::FolderOrigin* const origin = contents.OriginOf(newest.folder);
+  if (origin != nullptr && newest.sides.empty() && IsNamedIn(origin->ancestors, folder) &&
+      has_backup(newest.folder)) {
+    return failure::Ambiguous("latest is " + latest.location + ", but " + newest.folder +
+                              " has continued its data; use --newest, or specify " + newest.folder +
+                              "/latest");
+  }
   std::vector<std::string> choices;
   for (const std::string& side : newest.sides) {
-    const auto is_in_it = [&](const snapshot::Entry& entry) {
-      return snapshot::FolderAbove(entry.location) == side;
-    };
-    if (std::ranges::any_of(contents.entries, is_in_it)) choices.push_back(side + "/latest");
+    if (has_backup(side)) choices.push_back(side + "/latest");
   }
   if (choices.size() < 2) return {};
   return failure::Ambiguous(
@@ -168,34 +178,37 @@ std::vector<archive::RangeEnd> FindInheritedEnds(const archive::StoreContents& c
   return {};
 }
 
-// An archiver writes at least every 30 seconds, unless its interval is longer.
-constexpr std::chrono::minutes kArchiverSilenceMax{2};
-
+// nullopt: the folder has no archive. A backup long after its end shows that it was turned off.
 std::optional<snapshot::ArchiveTime> ArchiveEnd(const archive::StoreContents& contents,
                                                 const std::string& folder) {
   std::optional<snapshot::ArchiveTime> end;
   for (const archive::ArchiveLine& line : contents.lines) {
     if (line.folder == folder) end = std::max(end.value_or(line.end()), line.end());
   }
-  return end;
+  const auto is_long_after = [&](const snapshot::Entry& entry) {
+    return snapshot::FolderAbove(entry.location) == folder &&
+           snapshot::CreatedAt(entry) > *end + backup_contract::kArchiverSilenceMax;
+  };
+  return end && std::ranges::any_of(contents.entries, is_long_after) ? std::nullopt : end;
 }
 
-// A backup long after the archive's end shows that only the archive was turned off.
-bool HasStopped(const archive::StoreContents& contents, const std::string& folder,
-                snapshot::ArchiveTime now) {
-  const auto end = ArchiveEnd(contents, folder);
-  return end && *end <= now - kArchiverSilenceMax &&
-         std::ranges::none_of(contents.entries, [&](const snapshot::Entry& entry) {
-           return snapshot::FolderAbove(entry.location) == folder &&
-                  snapshot::CreatedAt(entry) > *end + kArchiverSilenceMax;
-         });
+// Tells what the archives show of the clusters that may still be running.
+void DescribeCopies(const archive::StoreContents& contents, const archive::NewestStates& newest,
+                    snapshot::ArchiveTime now, backup_contract::Resolution& resolution) {
+  resolution.copies = newest.copies;
+  for (backup_contract::Copy& copy : *resolution.copies) {
+    const auto end = ArchiveEnd(contents, copy.folder);
+    if (!end) continue;
+    copy.has_stopped = !copy.has_origin && SeemsStopped(*end, now);
+    resolution.has_stopped = copy.has_stopped && newest.sides.empty();
+    resolution.archive_end += (resolution.archive_end.empty() ? "" : " ") + snapshot::ToText(*end);
+  }
 }
 
 std::string RecentArchiveTime(const archive::StoreContents& contents, const std::string& folder,
                               snapshot::ArchiveTime now) {
   const auto end = ArchiveEnd(contents, folder);
-  if (!end || *end <= now - kArchiverSilenceMax || HasStopped(contents, folder, now)) return "";
-  return snapshot::ToText(*end);
+  return end && *end > now - backup_contract::kArchiverSilenceMax ? snapshot::ToText(*end) : "";
 }
 
 }  // namespace
@@ -233,11 +246,11 @@ Result<Resolved> Resolve(objectstore::ObjectStore& store, const std::string& fol
   archive::NewestStates newest = archive::ResolveNewest(contents, options.query.now);
   Resolved resolved{{.newest_revision = newest.revision}};
   resolved.resolution.newest = newest.position;
-  resolved.resolution.has_stopped = HasStopped(contents, newest.folder, options.query.now);
+  DescribeCopies(contents, newest, options.query.now, resolved.resolution);
   resolved.original = newest.original;
   std::optional<Error> obstacle;
   if (target.revision == 0 && !target.time) {
-    if (newest.ends.empty())
+    if (newest.ends.empty() && !newest.folder.empty())
       newest.ends = FindInheritedEnds(contents, newest.folder, options.query.now);
     ListEnds(newest, target.timeline, resolved);
     obstacle = newest.obstacle;
@@ -264,6 +277,12 @@ snapshot::Manifest Source::Restored() const {
   manifest.last_revision = 0;
   if (!cluster_id.empty()) manifest.cluster_id = cluster_id;
   return manifest;
+}
+
+backup_contract::FolderPosition Source::State() const {
+  const snapshot::Manifest restored = Restored();
+  return {folder.empty() ? snapshot::FolderAbove(entry.location) : folder,
+          MakePosition(records, timeline, restored.cluster_id, restored.revision)};
 }
 
 std::string Source::Describe() const {

@@ -37,6 +37,7 @@ struct Source {
   // The manifest for the report: that of the backup, with the restored revision, timeline and
   // cluster ID.
   snapshot::Manifest Restored() const;
+  backup_contract::FolderPosition State() const;  // REQUIRES: it is no plain file.
   // "LOCATION and its archive up to revision 42 of ..."
   std::string Describe() const;
 };

@@ -4,29 +4,24 @@
 #include <iterator>
 
 #include "backup/archive/store_positions.h"
+#include "backup/legacy/stop_guesses.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate::backup::restore {
 namespace {
 
-// The archiver and scheduled backups still run between the closing and the stop of the pods.
-constexpr std::chrono::minutes kStopDurationMax{5};
-
 Status IgnoreDenial(const Status& read) {
   return read.ok() || read.error().code == Code::kPermissionDenied ? Status() : read;
 }
 
-snapshot::ArchiveTime TimeOrNever(const std::string& text) {
-  const auto time = snapshot::ParseArchiveTime(text);
-  return time.ok() ? *time : snapshot::ArchiveTime::max();
-}
-
-bool StartsAt(const backup_contract::Timeline& record, const backup_contract::Closing& closing) {
-  return record.source_timeline == closing.timeline && record.branch_revision == closing.revision &&
-         (record.source_cluster.empty() || record.source_cluster == closing.cluster_id);
-}
-
 }  // namespace
+
+bool HasHandover(const backup_contract::FolderOrigin& origin, const std::string& source,
+                 const std::string& handover) {
+  return std::ranges::any_of(origin.ancestors, [&](const backup_contract::FolderPosition& entry) {
+    return entry.handover == handover && snapshot::FolderAbove(entry.folder) == source;
+  });
+}
 
 Result<StopHistory> StopHistory::Read(objectstore::ObjectStore& store,
                                       std::vector<std::string> names) {
@@ -43,6 +38,9 @@ Result<StopHistory> StopHistory::Read(objectstore::ObjectStore& store,
     }
   }
   if (history.closings_.empty() && history.moves_.empty()) return history;
+  // Of two closings that the store cannot tell apart, the later one counts.
+  std::ranges::stable_sort(history.closings_, {},
+                           [](const auto& record) { return record.closing.revision; });
   for (const std::string& name : seen) TRY(IgnoreDenial(history.AddContents(store, name)));
   return history;
 }
@@ -65,6 +63,7 @@ Status StopHistory::AddContents(objectstore::ObjectStore& store, const std::stri
   archive::StoreContents more = TRY(archive::ReadContents(store, name));
   std::ranges::move(more.entries, std::back_inserter(contents_.entries));
   std::ranges::move(more.lines, std::back_inserter(contents_.lines));
+  contents_.origins.merge(more.origins);
   std::ranges::move(more.timelines, std::back_inserter(contents_.timelines));
   return {};
 }
@@ -104,43 +103,27 @@ bool StopHistory::HasContinued(const snapshot::StoredClosing& record) const {
 }
 
 bool StopHistory::HasReopened(const snapshot::StoredClosing& record) const {
-  const Latest latest = LatestOn(record.closing.timeline, record.closing.cluster_id);
-  return HasContinued(record) || latest.time - kStopDurationMax > TimeOrNever(record.closing.time);
-}
-
-std::set<std::string> StopHistory::FirstTimelinesOf(const Move& move) const {
-  std::set<std::string> with_receipt;
-  std::set<std::string> likely;
-  for (const snapshot::StoredTimeline& timeline : contents_.timelines) {
-    const bool starts_there = StartsAt(timeline.record, move.source.closing);
-    if (starts_there && !move.has_offer) likely.insert(timeline.id);
-    for (const backup_contract::HandoverReceipt& receipt : move.state.receipts) {
-      if (receipt.folder == timeline.folder &&
-          (starts_there ||
-           snapshot::LiveTimeline(contents_.timelines, receipt.folder).id == timeline.id))
-        with_receipt.insert(timeline.id);
-      // The target was re-created on its volumes before it had stored anything.
-      if (starts_there && timeline.start >= TimeOrNever(receipt.time) &&
-          snapshot::FolderAbove(receipt.folder) == snapshot::FolderAbove(timeline.folder))
-        likely.insert(timeline.id);
-    }
-  }
-  return with_receipt.empty() ? likely : with_receipt;
+  const auto has_reopened = [&](const auto& stored) {
+    const backup_contract::FolderOrigin& origin = stored.second;
+    return (origin.folder == record.folder || IsNamedIn(origin.ancestors, record.folder)) &&
+           origin.reopened >= record.closing.time;
+  };
+  if (HasContinued(record) || std::ranges::any_of(contents_.origins, has_reopened)) return true;
+  return contents_.OriginOf(record.folder) == nullptr &&
+         SeemsReopened(record, LatestOn(record.closing.timeline, record.closing.cluster_id).time);
 }
 
 std::set<std::string> StopHistory::DescendantsOf(const Move& move) const {
-  std::set<std::string> timelines = FirstTimelinesOf(move);
   std::set<std::string> folders;
-  for (std::size_t known = 0; known != timelines.size();) {
-    known = timelines.size();
-    for (const snapshot::StoredTimeline& timeline : contents_.timelines) {
-      if (!timelines.contains(timeline.id) && !timelines.contains(timeline.record.parent) &&
-          !timelines.contains(timeline.record.source_timeline))
-        continue;
-      timelines.insert(timeline.id);
+  bool is_recorded = true;
+  for (const snapshot::StoredTimeline& timeline : contents_.timelines) {
+    const backup_contract::FolderOrigin* const origin = contents_.OriginOf(timeline.folder);
+    is_recorded &= origin != nullptr;
+    if (origin != nullptr && HasHandover(*origin, snapshot::FolderAbove(move.source.folder),
+                                         move.source.closing.handover))
       folders.insert(timeline.folder);
-    }
   }
+  if (!is_recorded) folders.merge(InferDescendants(contents_, move));
   return folders;
 }
 
@@ -156,7 +139,12 @@ bool StopHistory::HasTargetStopped(const Move& move,
   }
   return std::ranges::any_of(closings_, [&](const snapshot::StoredClosing& record) {
     const auto starts_later = [&](const snapshot::StoredTimeline& timeline) {
-      return targets.contains(timeline.folder) && timeline.start > TimeOrNever(record.closing.time);
+      if (!targets.contains(timeline.folder)) return false;
+      const backup_contract::FolderOrigin* const origin = contents_.OriginOf(timeline.folder);
+      if (origin == nullptr) return SeemsToStartAfter(timeline, record);
+      return IsNamedIn(origin->ancestors, record.folder) &&
+             archive::LastInherited(record.position, timeline.id, "") == 0 &&
+             timeline.id == snapshot::LiveTimeline(contents_.timelines, timeline.folder).id;
     };
     return targets.contains(record.folder) && record.closing.handover.empty() &&
            !HasReopened(record) && backup_contract::Contains(position, record.position) &&

@@ -18,6 +18,10 @@ struct Move {
   backup_contract::HandoverState state{};
 };
 
+// Whether the folder's data has come by this handover of the NAMESPACE/NAME `source`.
+bool HasHandover(const backup_contract::FolderOrigin& origin, const std::string& source,
+                 const std::string& handover);
+
 class StopHistory {
  public:
   // Reads the clusters with these NAMESPACE/NAMEs, and those that they have moved to. It skips what
@@ -51,7 +55,6 @@ class StopHistory {
   Status AddContents(objectstore::ObjectStore& store, const std::string& name);
   // An empty cluster ID matches any.
   Latest LatestOn(const std::string& timeline, const std::string& cluster_id) const;
-  std::set<std::string> FirstTimelinesOf(const Move& move) const;
 
   std::vector<snapshot::StoredClosing> closings_;
   std::vector<Move> moves_;

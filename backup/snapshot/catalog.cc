@@ -10,7 +10,7 @@
 #include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
 #include "backup/retention/retention.h"
-#include "backup/snapshot/cluster_lineage.h"
+#include "backup/snapshot/earlier_cluster.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/recency.h"
 #include "backup/snapshot/write_once.h"
@@ -205,8 +205,8 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
   }
   if (!latest && bad.empty()) return NoBackupBelow(store, folder);
   if (!latest) return DamagedBackup(store, bad.back(), bad.back().problem);
-  const Entry* const earlier = EarlierCluster(latest->manifest, good);
-  if (earlier == nullptr) return *std::move(latest);
+  const std::optional<Entry> earlier = TRY(FindEarlierCluster(store, latest->manifest, good));
+  if (!earlier) return *std::move(latest);
   return failure::Ambiguous(
       "latest is ambiguous, because two clusters have had this name: the newest backup is " +
       Describe(*latest) + ", but its cluster does not continue the data of " + Describe(*earlier) +

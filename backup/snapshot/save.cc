@@ -13,6 +13,7 @@
 #include "backup/snapshot/closings.h"
 #include "backup/snapshot/incomplete_backups.h"
 #include "backup/snapshot/inventory_collector.h"
+#include "backup/snapshot/origin_records.h"
 #include "backup/snapshot/timeline.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/closed_alarm.h"
@@ -130,6 +131,7 @@ Result<StoredTimeline> CurrentTimeline(objectstore::ObjectStore& store, const st
     given.push_back(
         MakeRecoveryTimeline(std::chrono::floor<std::chrono::seconds>(*options.recovered_at)));
   }
+  TRY(StoreOrigin(store, options.origin));
   return LiveTimeline(TRY(RecordTimelines(store, folder, given)), folder);
 }
 
@@ -150,6 +152,17 @@ Result<StoredRevision> FindRevisionToReach(objectstore::ObjectStore& store,
                                            const SaveOptions& options) {
   if (const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline)))
     return StoredRevision{newest->location, newest->manifest.revision};
+  const backup_contract::FolderOrigin& origin = options.origin;
+  if (origin.known() && !IsNamedIn(origin.ancestors, "")) {
+    // A member that lags behind the volumes on which the cluster resumed would hide their writes.
+    if (origin.kind != backup_contract::kOriginVolumes || origin.ancestors.empty())
+      return StoredRevision();
+    const backup_contract::FolderPosition& resumed = origin.ancestors.front();
+    const auto own = backup_contract::MakePosition({}, timeline.id, manifest.cluster_id, 0);
+    if (!resumed.position.known() || resumed.position.spans[0].timeline != own.spans[0].timeline)
+      return StoredRevision();
+    return StoredRevision{resumed.folder, resumed.position.revision(), /*is_folder=*/true};
+  }
   if (!options.find_earlier_revision) return StoredRevision();
   return options.find_earlier_revision(store, manifest);
 }
@@ -168,7 +181,7 @@ Status CheckRevision(etcdclient::Client& client, const std::string& endpoint,
   return Error{
       Code::kFailedPrecondition,
       "member " + member + " is at revision " + std::to_string(manifest.revision) +
-          ", and the newest " + (newest.is_archive ? "archive" : "backup") + " of its cluster, " +
+          ", and the newest " + (newest.is_folder ? "state" : "backup") + " of its cluster, " +
           newest.location + ", has revision " + std::to_string(newest.revision) +
           ": the member lags behind, or the cluster has lost data. Try again with all members as "
           "--endpoints; if the cluster was rolled back on purpose, add --allow-lower-revision",

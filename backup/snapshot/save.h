@@ -31,6 +31,7 @@
 #include "backup/codec/seal.h"
 #include "backup/codec/zstd_stream.h"
 #include "backup/contract/contract.h"
+#include "backup/contract/folder_origin.h"
 #include "backup/objectstore/object_store.h"
 #include "backup/snapshot/manifest.h"
 #include "foundation/base/result.h"
@@ -41,11 +42,11 @@ namespace quorate::backup::snapshot {
 // Is called while bytes are transferred. total 0: unknown.
 using Watcher = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
-// StoredRevision: the revision of a backup, or the last one of a folder's archive.
+// StoredRevision: the revision of a backup, or the last one of a folder.
 struct StoredRevision {
   std::string location{};
   std::int64_t revision = 0;  // 0: there is none
-  bool is_archive = false;
+  bool is_folder = false;
 };
 
 struct SaveOptions {
@@ -64,7 +65,8 @@ struct SaveOptions {
   int compression_level = codec::kCompressionLevel;
   codec::RateLimiter* limiter = nullptr;  // borrowed; null: as fast as possible
   bool allow_lower_revision = false;      // also store what is older than the newest backup
-  // What the first backup of a timeline is compared with; see archive/earlier_revision.h.
+  // What the first backup of a timeline is compared with if `origin` does not say it; see
+  // legacy/earlier_revision.h.
   std::function<Result<StoredRevision>(objectstore::ObjectStore&, const Manifest&)>
       find_earlier_revision{};
   // When the cluster last went on without some of its changes. Backups made before may have a
@@ -76,7 +78,8 @@ struct SaveOptions {
   std::optional<std::uint64_t> memory_limit_bytes{};
   // Closes the cluster to writes, once the store has accepted one. It stays closed after a failure.
   bool is_final = false;
-  std::string handover{};  // of a final backup; its name must be unused
+  backup_contract::FolderOrigin origin{};  // recorded like the timelines
+  std::string handover{};                  // of a final backup; its name must be unused
 };
 
 struct Saved {

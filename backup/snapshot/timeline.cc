@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "backup/contract/failure.h"
+#include "backup/contract/position.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/closings.h"
 #include "backup/snapshot/object_names.h"
+#include "backup/snapshot/origin_records.h"
 #include "backup/snapshot/write_once.h"
 
 namespace quorate::backup::snapshot {
@@ -76,7 +78,7 @@ Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::st
     const std::string text = backup_contract::FormatTimeline(record) + "\n";
     if (const StoredTimeline* const stored = FindRecord(timelines, folder, record.id)) {
       // An earlier release drops the fields that it does not know.
-      if (record.start_revision != 0 && stored->bytes < text.size())
+      if (backup_contract::StartRevisionOf(record) != 0 && stored->bytes < text.size())
         static_cast<void>(store.Put(stored->key(), text).ok());
       continue;
     }
@@ -91,7 +93,8 @@ Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::st
 
 Status CopyRecords(objectstore::ObjectStore& from, const std::string& folder,
                    objectstore::ObjectStore& to) {
-  for (const char* const name : {kTimelinesFolder, kManifestsFolder, kClosingsFolder}) {
+  for (const char* const name :
+       {kOriginsFolder, kTimelinesFolder, kManifestsFolder, kClosingsFolder}) {
     const std::string prefix = PrefixOf(folder) + name + "/";
     const auto objects = TRY(from.List(prefix));
     if (objects.empty()) continue;

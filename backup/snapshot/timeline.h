@@ -52,7 +52,8 @@ Result<Timelines> ListTimelines(objectstore::ObjectStore& store, const std::stri
 Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::string& folder,
                                   const std::vector<backup_contract::Timeline>& given);
 
-// Copies the timeline records and the cluster manifests that the destination lacks.
+// Copies the origin, the timeline records, the closings and the cluster manifests that the
+// destination lacks.
 Status CopyRecords(objectstore::ObjectStore& from, const std::string& folder,
                    objectstore::ObjectStore& to);
 

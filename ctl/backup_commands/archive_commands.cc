@@ -129,6 +129,7 @@ class SecondArchive {
 Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags& flags,
                        backup::archive::ArchiveOptions& options) {
   options.timelines = TRY(run.Timelines());
+  options.origin = TRY(run.Origin());
   options.manifests = run.Variable(backup_contract::kManifestsVariable);
   if (run.Variable(backup_contract::kFollowShutdownVariable) == "true")
     options.stop_delay = kMemberShutdownTime;

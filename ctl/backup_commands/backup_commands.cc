@@ -5,13 +5,13 @@
 #include "backup/archive/archive_orphans.h"
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/cluster_manifests.h"
-#include "backup/archive/earlier_revision.h"
 #include "backup/contract/closing.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/earlier_revision.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/catalog.h"
-#include "backup/snapshot/cluster_lineage.h"
+#include "backup/snapshot/earlier_cluster.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/closing_commands.h"
@@ -45,17 +45,22 @@ std::vector<std::pair<std::string, std::string>> WarnOfEarlierCluster(
   const auto earlier = backup::snapshot::FindEarlierCluster(store, manifest);
   if (!earlier.ok() || !earlier->has_value()) return {};
   const std::string& location = (*earlier)->location;
-  session.err()
-      << "Warning: an earlier cluster of this name has backups, and this cluster does not "
-         "continue its data; its newest backup is "
-      << location << "\n";
   ReportFields fields;
   if (const auto contents =
           backup::archive::ReadCatalog(store, backup::snapshot::FolderAbove(location), {});
       contents.ok()) {
     const auto newest = backup::archive::ResolveNewest(*contents, now);
+    // Only the archives and the timelines show that a copy has no writes of its own.
+    const std::string folder = backup::snapshot::FolderAbove(location);
+    if (contents->OriginOf(folder) != nullptr &&
+        std::ranges::count(newest.copies, folder, &backup_contract::Copy::folder) == 0)
+      return {};
     if (!newest.ends.empty()) fields = NewerDataFields(newest.ends.front().range);
   }
+  session.err()
+      << "Warning: an earlier cluster of this name has backups, and this cluster does not "
+         "continue its data; its newest backup is "
+      << location << "\n";
   fields.emplace_back(backup_contract::kEarlierClusterBackupField, location);
   return fields;
 }
@@ -82,6 +87,9 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   auto timelines = run.Timelines();
   if (!timelines.ok()) return run.Failed(timelines.error());
   options.timelines = std::move(*timelines);
+  auto origin = run.Origin();
+  if (!origin.ok()) return run.Failed(origin.error());
+  options.origin = std::move(*origin);
   auto key = run.NewKey();
   if (!key.ok()) return run.Failed(key.error());
   options.key = std::move(*key);

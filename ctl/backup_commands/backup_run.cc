@@ -66,6 +66,17 @@ Status BackupRun::CheckKeyFlags() const {
       "that provides all keys");
 }
 
+Result<backup_contract::FolderOrigin> BackupRun::Origin() const {
+  const std::string text = Variable(backup_contract::kOriginVariable);
+  if (text.empty()) return backup_contract::FolderOrigin();
+  auto origin = backup_contract::ParseFolderOrigin(text);
+  if (origin.ok() && !backup::objectstore::CheckKey(origin->folder).ok())
+    origin = Error{Code::kInvalidArgument, "invalid origin: its folder is no object key"};
+  if (origin.ok()) return origin;
+  return backup::failure::BadArguments(
+      Annotate(origin.error(), backup_contract::kOriginVariable).message);
+}
+
 Result<std::vector<backup_contract::Timeline>> BackupRun::Timelines() const {
   const char* const variable = backup_contract::kTimelinesVariable;
   const std::string text = session_.doors().environment(variable).value_or("");

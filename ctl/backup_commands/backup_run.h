@@ -60,6 +60,8 @@ class BackupRun {
   Result<std::optional<backup::codec::SealKey>> NewKey();
   // The cluster's timelines, as the operator passes them; empty: it passes none.
   Result<std::vector<backup_contract::Timeline>> Timelines() const;
+  // The same for the origin of its folder.
+  Result<backup_contract::FolderOrigin> Origin() const;
   // Limits uploads to --upload-limit, and cancels them on a signal.
   Result<backup::codec::RateLimiter> UploadLimiter();
 

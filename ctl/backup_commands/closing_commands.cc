@@ -33,6 +33,7 @@ Status RecordClosing(BackupRun& run, cli::Session& session, const BackupFlags& f
     return backup::failure::BadArguments(Annotate(closing.error(), variable).message);
   options.closing = *closing;
   options.timelines = TRY(run.Timelines());
+  options.origin = TRY(run.Origin());
   const auto store = TRY(run.OpenStore());
   TRY(backup::archive::CloseTimeline(*store, session.clock(), options));
   session.out() << "Closed " << store->AddressOf(options.folder) << " at revision "

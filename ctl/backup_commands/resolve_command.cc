@@ -70,6 +70,7 @@ Result<std::string> PrintResolution(BackupRun& run, cli::Session& session, const
   const auto store = TRY(run.OpenStore());
   backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
   options.query.timelines = TRY(run.Timelines());
+  options.query.origin = TRY(run.Origin());
   options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
   options.query.uids = strings::Split(run.Variable(backup_contract::kClusterUidsVariable), ',');
   std::erase(options.query.uids, "");

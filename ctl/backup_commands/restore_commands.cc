@@ -262,6 +262,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
     // Other data under the name of a move's target is that of trial copies and earlier moves.
     ReportFields more = is_move ? ReportFields() : NewerDataFields(run, *cluster, *source);
     if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
+    for (auto& field : StateFields(run, *cluster, *source)) more.push_back(std::move(field));
     return RestoreReport(*source, restored, more);
   };
   if (flags.skip_existing) {

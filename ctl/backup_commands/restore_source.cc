@@ -105,4 +105,20 @@ ReportFields NewerDataFields(const BackupRun& run, const backup::archive::StoreC
   return newer ? NewerDataFields(*newer) : ReportFields();
 }
 
+ReportFields StateFields(const BackupRun& run, const backup::archive::StoreContents& target,
+                         const Source& source) {
+  // The whole report must fit into a termination message.
+  constexpr std::size_t kStatesBytesMax = 1500;
+  if (source.entry.plain || run.Variable(backup_contract::kTargetClusterVariable).empty())
+    return {};
+  std::vector<backup_contract::FolderPosition> states;
+  for (const auto& copy : backup::archive::ResolveNewest(target, run.Now()).copies) {
+    states.push_back({copy.folder, copy.position});
+    if (FormatFolderPositions(states).size() > kStatesBytesMax) states.pop_back();
+  }
+  return {{backup_contract::kRestoredStateField,
+           backup_contract::FormatFolderPositions({source.State()})},
+          {backup_contract::kTargetStatesField, FormatFolderPositions(states)}};
+}
+
 }  // namespace quorate::ctl::backup_commands

@@ -51,4 +51,8 @@ ReportFields NewerDataFields(const backup::archive::RecoveryRange& range);
 ReportFields NewerDataFields(const BackupRun& run, const backup::archive::StoreContents& target,
                              const Source& source);
 
+// For the origin of the restored cluster; see backup_contract::kRestoredStateField.
+ReportFields StateFields(const BackupRun& run, const backup::archive::StoreContents& target,
+                         const backup::restore::Source& source);
+
 }  // namespace quorate::ctl::backup_commands

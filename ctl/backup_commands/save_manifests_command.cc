@@ -4,6 +4,7 @@
 #include "backup/archive/cluster_manifests.h"
 #include "backup/contract/failure.h"
 #include "backup/contract/resolution.h"
+#include "backup/snapshot/origin_records.h"
 #include "backup/snapshot/timeline.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/second_store.h"
@@ -24,11 +25,15 @@ Status SaveManifests(BackupRun& run, cli::Session& session, const BackupFlags& f
   }
   const auto key = TRY(run.NewKey());
   const auto store = TRY(run.OpenStore());
+  const backup_contract::FolderOrigin origin = TRY(run.Origin());
+  TRY(backup::snapshot::StoreOrigin(*store, origin));
   TRY(backup::archive::StoreManifests(*store, folder, list, key, run.Now()));
   session.out() << "Manifests saved at " << store->AddressOf(folder) << "\n";
   const SecondStore second = TRY(OpenSecondStore(session, flags));
   if (second.store == nullptr) return {};
-  const Status copied = backup::snapshot::CopyRecords(*store, folder, *second.store);
+  Status copied = backup::snapshot::CopyRecords(*store, folder, *second.store);
+  if (copied.ok() && origin.known() && origin.folder != folder)
+    copied = backup::snapshot::CopyRecords(*store, origin.folder, *second.store);
   return copied.ok() ? Status() : Annotate(copied.error(), "copy to the second store");
 }
 

@@ -12,6 +12,9 @@ foreach(file IN LISTS FILES)
     string(REGEX REPLACE "^#include \"([^\"]+)\".*" "\\1" header "${line}")
     cmake_path(GET header PARENT_PATH directory)
     string(REGEX REPLACE "/(rules|generated)$" "" directory "${directory}")  # subdirectories of one library
+    if(directory STREQUAL "backup/legacy")  # compiled into the libraries that call it
+      continue()
+    endif()
     if(directory STREQUAL "proto")  # protoc's output
       set(directory foundation/proto)
     endif()

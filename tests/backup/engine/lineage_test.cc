@@ -6,7 +6,7 @@
 #include <deque>
 #include <set>
 
-#include "backup/snapshot/cluster_lineage.h"
+#include "backup/snapshot/earlier_cluster.h"
 #include "tests/backup/engine/backup_world.h"
 #include "tests/sim/prng.h"
 #include "tests/support/seed.h"

@@ -6,7 +6,7 @@
 #include "backup/archive/copy_archive.h"
 #include "backup/archive/restore_plan.h"
 #include "backup/contract/failure.h"
-#include "backup/snapshot/cluster_lineage.h"
+#include "backup/snapshot/earlier_cluster.h"
 #include "tests/backup/engine/backup_world.h"
 
 namespace quorate::backup {

@@ -1,11 +1,12 @@
-#include "backup/snapshot/cluster_lineage.h"
+#include "backup/legacy/cluster_lineage.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include "backup/contract/resolution.h"
-#include "backup/snapshot/unrecorded_history.h"
+#include "backup/legacy/unrecorded_history.h"
+#include "backup/legacy/use_count.h"
 
 namespace quorate::backup::snapshot {
 namespace {
@@ -47,8 +48,8 @@ std::set<std::string> UidsLeftBehind(const Manifest& backup, const std::vector<E
 
 }  // namespace
 
-const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& entries) {
-  if (!IsOfManagedCluster(backup)) return nullptr;
+const Entry* InferEarlierCluster(const Manifest& backup, const std::vector<Entry>& entries) {
+  legacy::NoteUse();
   const std::set<std::string> left_behind = UidsLeftBehind(backup, entries);
   const Entry* earlier = nullptr;
   for (const Entry& entry : entries) {
@@ -63,20 +64,6 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
     if (earlier == nullptr || earlier->manifest.created <= other.created) earlier = &entry;
   }
   return earlier;
-}
-
-Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
-                                                const Manifest& backup) {
-  if (!IsOfManagedCluster(backup)) return std::optional<Entry>();
-  const std::string name = FolderAbove(FolderOf(backup));
-  std::vector<Entry> entries;
-  for (const std::string& uid : TRY(store.ListFolders(name))) {
-    if (uid == backup.cluster_uid) continue;
-    std::vector<Entry> own = TRY(ListOwn(store, std::string(name).append("/").append(uid)));
-    std::ranges::move(own, std::back_inserter(entries));
-  }
-  const Entry* const earlier = EarlierCluster(backup, entries);
-  return earlier == nullptr ? std::optional<Entry>() : std::optional(*earlier);
 }
 
 }  // namespace quorate::backup::snapshot

@@ -1,4 +1,4 @@
-#include "backup/archive/fork_search.h"
+#include "backup/legacy/fork_search.h"
 
 #include <algorithm>
 #include <functional>
@@ -8,6 +8,8 @@
 #include "backup/archive/change_stream.h"
 #include "backup/archive/store_contents.h"
 #include "backup/contract/failure.h"
+#include "backup/legacy/ancestor_search.h"
+#include "backup/legacy/use_count.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -142,6 +144,7 @@ Result<std::optional<ForkMarker>> SearchFork(objectstore::ObjectStore& store,
                                              const FollowedMember& member,
                                              const ClusterState& state, const FindKey& find_key,
                                              bool sealed_only) {
+  legacy::NoteUse();
   const snapshot::StoredTimeline live = snapshot::LiveTimeline(timelines, folder);
   const std::int64_t first = state.revision - kComparedRevisionsMax;
   auto lines = TRY(ListLineEnds(store, folder, state.cluster, first));

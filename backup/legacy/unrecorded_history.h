@@ -1,4 +1,4 @@
-// Unrecorded history: the guesses for data whose timeline was not recorded. No other file guesses.
+// Unrecorded history: the guesses for data whose timeline was not recorded.
 //
 // Release 0.2 recorded no restore, and a restore without the operator has no record either. Up to
 // release 0.5, a cluster that was re-created on its volumes called its timeline "initial" again.

@@ -1,4 +1,4 @@
-#include "backup/snapshot/unrecorded_history.h"
+#include "backup/legacy/unrecorded_history.h"
 
 #include <algorithm>
 #include <string_view>

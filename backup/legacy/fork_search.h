@@ -1,8 +1,8 @@
 // SearchFork: finds the last archived revision that a recovered cluster still has.
 //
-// Nobody records how many changes a quorum recovery or an undo has lost. So the cluster's history
-// is compared with the ends of the earlier lines of its ID, revision by revision, up to the first
-// difference. Deletions alone prove nothing, because an expiring lease repeats them.
+// Before release 0.7, nobody recorded how much a recovery or an undo had lost. So the cluster's
+// history is compared with the ends of the earlier lines of its ID, revision by revision, up to the
+// first difference. Deletions alone prove nothing, because an expiring lease repeats them.
 //
 // Thread: one.
 #pragma once
