@@ -3,6 +3,7 @@
 #include <string>
 
 #include "operator/cluster/status/conditions.h"
+#include "operator/model/origin.h"
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::controllers {
@@ -12,7 +13,8 @@ bool IsServing(const api::EtcdCluster& cluster) {
   const std::string id = model::RecordedClusterId(cluster);
   return !id.empty() && cluster.status.cluster_id == id &&
          status::IsTrue(cluster.status.conditions, "Available") &&
-         operation != api::Operation::kBootstrap && operation != api::Operation::kRestore;
+         operation != api::Operation::kBootstrap && operation != api::Operation::kRestore &&
+         !model::HoldsClients(model::HistoryOf(cluster));
 }
 
 bool IsFinished(const api::EtcdRestore& restore) {

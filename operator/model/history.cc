@@ -5,6 +5,8 @@
 
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json_codec.h"
+#include "operator/api/names.h"
+#include "operator/model/origin.h"
 #include "operator/model/position_fields.h"
 
 namespace quorate::op::api {
@@ -175,7 +177,8 @@ Result<History> ReadHistory(const api::EtcdCluster& cluster) {
   if (*sequence < history->sequence) return history;
 
   if (*sequence > history->sequence) history->position = {};  // a later write may have removed it
-  // A missing annotation loses nothing, except that removing the order cancels the restore.
+  // A missing annotation loses nothing, except that removing the order cancels the restore, and
+  // removing the offer of another copy gives that copy up.
   history->sequence = *sequence;
   history->order.reset();
   for (const HistoryPart& part : kHistoryParts) {
@@ -192,6 +195,9 @@ Result<History> ReadHistory(const api::EtcdCluster& cluster) {
     if (!history.ok())
       return UnreadableAnnotation(cluster, part.annotation, history.error().message);
   }
+  if (!history->position.comparison.offer.empty() &&
+      !cluster.meta.annotations.contains(std::string(api::kAnnotationNewerBackup)))
+    GiveUpOtherCopies(*history);
   // A saved manifest can bring back an order that was carried out.
   auto& order = history->order;
   if (order && (order->restore.empty() ||
@@ -217,6 +223,8 @@ AnnotationChanges WriteHistory(const History& history) {
     std::optional<std::string>& text = changes[part.annotation];
     if (!value.is_null()) text = part.is_text ? value.get<std::string>() : DumpJson(value);
   }
+  if (const std::string& offer = history.position.comparison.offer; !offer.empty())
+    changes[std::string(api::kAnnotationNewerBackup)] = offer;
   return changes;
 }
 

@@ -5,6 +5,15 @@
 
 namespace quorate::op::model {
 
+std::string FormatOffer(const api::RestoreSpec& source) {
+  nlohmann::json spec = {{"storeRef", {{"name", source.store_ref.value_or(api::LocalRef()).name}}},
+                         {"path", source.path}};
+  if (source.revision != 0) spec["revision"] = source.revision;
+  if (!source.timeline.empty()) spec["timeline"] = source.timeline;
+  if (source.newest == true) spec["newest"] = true;
+  return DumpJson(spec);
+}
+
 std::string FormatVolumePosition(const VolumePosition& position) {
   VolumePosition fields = position;
   api::Writer writer;
@@ -28,7 +37,7 @@ backup_contract::Position PositionOf(const VolumePosition& volume, const std::st
                                                 : volume.timelines.back();
   const std::optional<Closing>& closing = volume.record.closing;
   backup_contract::Position position = backup_contract::MakePosition(
-      volume.timelines, own.id, cluster_id, closing ? closing->revision : own.start_revision);
+      volume.timelines, own.id, cluster_id, closing ? closing->revision : StartRevisionOf(own));
   if (!closing) position.revision_max = volume.revision_max.value_or(backup_contract::kAnyRevision);
   return position;
 }

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/contract/folder_origin.h"
 #include "backup/contract/position.h"
 #include "operator/api/etcd_cluster.h"
 
@@ -37,9 +38,25 @@ struct Closing {
   bool operator==(const Closing&) const = default;
 };
 
+// How far the cluster's data has been compared with its backup stores (origin.h).
+struct Comparison {
+  bool holds_clients = false;
+  std::vector<std::string> stores{};                      // that have answered
+  std::vector<backup_contract::FolderPosition> others{};  // copies with writes that it lacks
+  // The first of them, from FormatOffer(). It is also the value of api::kAnnotationNewerBackup, and
+  // removing that annotation gives them up.
+  std::string offer{};
+  bool operator==(const Comparison&) const = default;
+};
+
+// As the spec.source of an EtcdRestore.
+std::string FormatOffer(const api::RestoreSpec& source);
+
 struct PositionRecord {
   std::optional<Closing> closing{};
   std::string received{};  // the handover that the data came from, if any
+  backup_contract::FolderOrigin origin{};
+  Comparison comparison{};  // not on PVCs
 
   bool IsHandedOver() const { return closing && !closing->handover.empty(); }
   bool operator==(const PositionRecord&) const = default;

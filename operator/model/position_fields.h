@@ -23,6 +23,36 @@ void Fields(V& v, backup_contract::Timeline& o) {
   v("startRevision", o.start_revision);
   v("sourceClusterId", o.source_cluster);
   v("parentClusterId", o.parent_cluster);
+  v("forkTimeline", o.fork_timeline);
+  v("forkClusterId", o.fork_cluster);
+  v("forkRevision", o.fork_revision);
+}
+
+template <typename V>
+void Fields(V& v, backup_contract::FolderPosition& o) {
+  std::string position = FormatPosition(o.position);
+  v("folder", o.folder);
+  v("position", position);
+  v("time", o.time);
+  v("handover", o.handover);
+  o.position = backup_contract::ParsePosition(position);
+}
+
+template <typename V>
+void Fields(V& v, backup_contract::FolderOrigin& o) {
+  v("folder", o.folder);
+  v("kind", o.kind);
+  v("ancestors", o.ancestors);
+  v("givenUp", o.given_up);
+  v("reopened", o.reopened);
+}
+
+template <typename V>
+void Fields(V& v, model::Comparison& o) {
+  v("holdsClients", o.holds_clients);
+  v("stores", o.stores);
+  v("others", o.others);
+  v("offer", o.offer);
 }
 
 template <typename V>
@@ -36,10 +66,19 @@ void Fields(V& v, model::Closing& o) {
   v("problem", o.problem);
 }
 
+template <typename V, typename T>
+void FieldUnlessEmpty(V& v, const char* name, T& value) {
+  std::optional<T> field = value == T() ? std::nullopt : std::optional(value);
+  v(name, field);
+  value = std::move(field).value_or(T());
+}
+
 template <typename V>
 void Fields(V& v, model::PositionRecord& o) {
   v("closing", o.closing);
   v("received", o.received);
+  FieldUnlessEmpty(v, "origin", o.origin);
+  FieldUnlessEmpty(v, "comparison", o.comparison);
 }
 
 template <typename V>

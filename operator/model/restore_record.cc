@@ -24,17 +24,32 @@ std::int64_t StartRevisionMax(const LastRestore& last_restore, std::int64_t newe
   return newest > last_restore.floor ? newest : 2 * last_restore.floor;
 }
 
+// The timeline on which the cluster with this ID was replaced; empty: no record tells it.
+// `newest_id` is the cluster ID of the newest timeline.
+std::string LastTimelineOf(const History& history, const std::string& id,
+                           const std::string& newest_id) {
+  if (id == newest_id) return CurrentTimelineId(history);
+  const auto& timelines = history.timelines;
+  const auto next =
+      std::ranges::find(timelines.rbegin(), timelines.rend(), id, &Timeline::parent_cluster);
+  return next == timelines.rend() ? std::string() : next->parent;
+}
+
 void StartRestoreTimeline(const api::EtcdCluster& cluster, const RestoreOrder& order,
                           const LastRestore& before, api::Time now, History& history) {
   history.timelines = TimelinesOf(cluster);  // without that of a restore that never served
   std::string parent_cluster = RecordedClusterId(cluster);
   if (parent_cluster.empty() && !before.past.empty()) parent_cluster = before.past.back();
-  StartTimeline(history, cluster.meta.uid,
-                {.cause = order.source ? backup_contract::kCauseRestore : kCauseUndo,
-                 .branch_revision = order.source_revision,
-                 .source = order.source_path,
-                 .parent_cluster = parent_cluster},
-                now);
+  Timeline next{.cause = order.source ? backup_contract::kCauseRestore : kCauseUndo,
+                .branch_revision = order.source_revision,
+                .source = order.source_path,
+                .parent_cluster = parent_cluster};
+  if (!order.source) {
+    const std::string& returning = before.past.back();
+    next.fork_timeline = LastTimelineOf(history, returning, parent_cluster);
+    if (!next.fork_timeline.empty()) next.fork_cluster = returning;
+  }
+  StartTimeline(history, cluster.meta.uid, std::move(next), now);
 }
 
 }  // namespace
@@ -138,7 +153,12 @@ Result<AnnotationChanges> BeginRestore(const api::EtcdCluster& cluster, const st
     after.past_voters = VoterCountOf(cluster);
   }
   StartRestoreTimeline(cluster, *order, before, now, history);
+  // The restored data is compared with the stores again, unless there is nothing else to find.
+  Comparison& comparison = history.position.comparison;
+  const bool had_offer = !comparison.offer.empty();
+  if (had_offer || comparison.holds_clients) comparison = {};
   AnnotationChanges changes = WriteHistory(history);
+  if (had_offer) changes[std::string(api::kAnnotationNewerBackup)] = std::nullopt;
   changes[std::string(api::kAnnotationClusterId)] = current;
   changes[std::string(api::kAnnotationEncryption)] = encryption;
   changes[std::string(api::kAnnotationRecover)] = std::nullopt;

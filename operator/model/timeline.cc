@@ -51,7 +51,10 @@ void StartTimeline(History& history, const std::string& uid, Timeline next, api:
   std::vector<Timeline>& timelines = history.timelines;
   if (!history.position.IsHandedOver()) history.position.closing.reset();
   next.parent = NewestId(timelines);
-  next.start = api::FormatTime(now);
+  // Readers order timelines by their start, and the last one may be from a site whose clock is
+  // ahead.
+  const auto previous = timelines.empty() ? std::nullopt : api::ParseTime(timelines.back().start);
+  next.start = api::FormatTime(previous >= now ? *previous + std::chrono::seconds(1) : now);
   // The UID keeps the IDs of two copies of one cluster apart.
   const std::string digest = Sha256::Of(uid + backup_contract::FormatTimeline(next));
   next.id = ToHex(std::string_view(digest).substr(0, kTimelineIdBytes));
@@ -68,8 +71,25 @@ void StartRecoveryTimeline(History& history, const std::string& uid, const std::
                       api::ParseTime(timelines.back().start) >= history.old_members.since;
   if (!exists)
     StartTimeline(history, uid,
-                  {.cause = backup_contract::kCauseQuorumRecovery, .parent_cluster = cluster_id},
+                  {.cause = backup_contract::kCauseQuorumRecovery,
+                   .parent_cluster = cluster_id,
+                   .fork_timeline = NewestId(timelines),
+                   .fork_cluster = cluster_id},
                   now);
+}
+
+void StartUndoRecoveryTimeline(History& history, const std::string& uid,
+                               const std::string& cluster_id, api::Time now) {
+  Timeline next{.cause = kCauseUndoRecovery, .parent_cluster = cluster_id};
+  for (const Timeline& timeline : history.timelines) {
+    if (timeline.cause != backup_contract::kCauseQuorumRecovery &&
+        timeline.cause != kCauseUndoRecovery)
+      continue;
+    next.fork_timeline = timeline.parent;
+    next.fork_cluster = cluster_id;
+  }
+  history.recovered_at = now;
+  StartTimeline(history, uid, std::move(next), now);
 }
 
 std::optional<std::int64_t> RevisionsSince(const std::vector<Timeline>& timelines,

@@ -20,7 +20,6 @@ namespace quorate::op::model {
 
 inline constexpr const char* kCauseUndo = "Undo";
 inline constexpr const char* kCauseUndoRecovery = "UndoRecovery";
-inline constexpr const char* kCauseAdoption = "Adoption";  // of outdated PVCs
 
 // On a base backup, which the operator takes automatically: the name of the cluster.
 inline constexpr std::string_view kLabelBaseBackup = "quorate.dev/base-backup";
@@ -43,6 +42,9 @@ std::optional<api::Time> BranchTimeOf(const History& history);
 
 // Appends `next`, with its ID, parent and start. `uid` is the cluster's.
 void StartTimeline(History& history, const std::string& uid, Timeline next, api::Time now);
+// Starts the timeline on which the members that the last recovery or its undo left behind return.
+void StartUndoRecoveryTimeline(History& history, const std::string& uid,
+                               const std::string& cluster_id, api::Time now);
 // Appends nothing if this recovery has its timeline already: the survivor may need several pods.
 void StartRecoveryTimeline(History& history, const std::string& uid, const std::string& cluster_id,
                            api::Time now);

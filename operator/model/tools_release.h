@@ -12,6 +12,8 @@ namespace quorate::op::model {
 
 // The first release that can close a timeline and hand it over.
 inline constexpr api::Release kClosingRelease{0, 6, 0};
+// The first release that stores and reads the origin of a folder.
+inline constexpr api::Release kOriginRelease{0, 7, 0};
 
 // A downgrade keeps spec.version and sets an older tag. A tag that is no version says nothing.
 inline bool HasToolsOf(const api::ClusterSpec& spec, api::Release release) {

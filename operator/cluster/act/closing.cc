@@ -1,4 +1,6 @@
 // Steps that end and resume the cluster's writes.
+#include <utility>
+
 #include "foundation/base/closed_alarm.h"
 #include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/steps.h"
@@ -42,7 +44,9 @@ Status Do(const Context& context, const plan::CloseTimeline& step) {
 Status Do(const Context& context, const plan::RecordClosing& step) {
   const api::EtcdCluster& cluster = context.desired.cluster;
   model::History history = context.desired.history;
-  history.position.closing = step.closing;
+  const std::optional<model::Closing> ended = std::exchange(history.position.closing, step.closing);
+  if (ended && !step.closing && history.position.origin.known())
+    history.position.origin.reopened = api::FormatTime(ended->time);
   if (!step.closing) {
     TRY(CheckClusterUnchanged(context));
     TRY(WriteVolumePositions(context.kube, cluster, history));

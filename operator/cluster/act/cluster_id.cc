@@ -11,11 +11,14 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/steps.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/other_copies.h"
 #include "operator/kube/resource.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
 #include "operator/model/history.h"
+#include "operator/model/origin.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 #include "operator/model/volume_record.h"
@@ -61,6 +64,30 @@ api::Time WallSeconds(const Context& context) {
   return std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
 }
 
+// An approved restore from another folder is a decision against the other copies of this name.
+void RecordSource(const Context& context, const plan::RestoredData& restored,
+                  model::History& history) {
+  const std::string own = model::FolderOf(context.desired.cluster);
+  if (history.last_restore.past.empty())
+    model::BeginOrigin(history, own, backup_contract::kOriginRestore);
+  const model::Timeline& fork = restored.fork;
+  if (history.position.origin.folder != own || fork.source_timeline.empty()) return;
+  // A quoratectl before 0.7 names only the backup.
+  backup_contract::FolderPosition state{
+      fork.source.substr(0, fork.source.rfind('/')),
+      backup_contract::MakePosition({}, fork.source_timeline, fork.source_cluster,
+                                    fork.branch_revision)};
+  if (!restored.state.empty()) state = restored.state.front();
+  if (state.folder == own || !state.position.known()) return;
+  // A snapshot may have more revisions than its manifest says.
+  state.position.revision_max = state.position.spans.front().last =
+      std::max(state.position.revision(), fork.branch_revision);
+  state.time = api::FormatTime(WallSeconds(context));
+  if (history.last_restore.restore.empty()) state.handover = history.position.received;
+  model::AddAncestor(history, std::move(state));
+  if (!history.last_restore.restore.empty()) model::GiveUp(history, restored.target_states);
+}
+
 // Completes the timeline from what the first member has restored. For spec.bootstrap.restore, it
 // also records whether the store had newer data; an EtcdRestore shows that in its own status.
 model::AnnotationChanges RecordRestoredBackup(const Context& context, model::History history) {
@@ -82,17 +109,15 @@ model::AnnotationChanges RecordRestoredBackup(const Context& context, model::His
     timeline.branch_revision = fork.branch_revision;
     timeline.start_revision = fork.start_revision;
   }
+  RecordSource(context, restored, history);
   if (!history.last_restore.restore.empty()) return model::WriteHistory(history);
   history.restored_from = restored.backup;
   model::AnnotationChanges changes = model::WriteHistory(history);
   if (restored.newer) {
-    const api::RestoreSpec& newer = *restored.newer;
+    api::RestoreSpec newer = *restored.newer;
     const bool is_copy = !restored.copy.empty() && !source.copy_store.empty();
-    kube::Json spec = {{"storeRef", {{"name", is_copy ? source.copy_store : source.store_name}}},
-                       {"path", newer.path},
-                       {"revision", newer.revision}};
-    if (!newer.timeline.empty()) spec["timeline"] = newer.timeline;
-    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(spec);
+    newer.store_ref = api::LocalRef{is_copy ? source.copy_store : source.store_name};
+    changes[std::string(api::kAnnotationNewerBackup)] = model::FormatOffer(newer);
   }
   return changes;
 }
@@ -115,23 +140,48 @@ Result<model::VolumeRecord> ReadAdoptedRecord(const Context& context, const std:
   return model::VolumeRecord();
 }
 
+// The copies that the user has decided against by approving these PVCs.
+std::vector<backup_contract::FolderPosition> FindDeclinedCopies(const plan::View& view) {
+  const std::vector<plan::VolumeSet> sets = plan::EarlierVolumeSets(view);
+  const plan::VolumeSet* const approved = plan::FindApprovedSet(view, sets);
+  std::vector<backup_contract::FolderPosition> declined;
+  if (approved == nullptr) return declined;
+  for (const plan::OtherCopy& other : plan::FindOtherCopies(view, plan::DataOf(view, *approved))) {
+    if (other.blocks || approved->IsOutdated())
+      declined.push_back({other.copy.folder, other.copy.position});
+  }
+  return declined;
+}
+
 // A cluster without a history of its own continues that of its PVCs.
 model::AnnotationChanges InheritPosition(const Context& context, model::History history,
                                          const std::string& id) {
   if (!history.timelines.empty() || history.position != model::PositionRecord()) return {};
   const plan::View view(context.desired, context.observed, WallSeconds(context));
+  const std::string folder = model::FolderOf(context.desired.cluster);
   plan::Volumes volumes = plan::OwnVolumes(view);
   std::erase_if(volumes, [&](const plan::VolumeFacts* volume) {
-    return volume->retained || volume->cluster_id != id || !volume->position;
+    return volume->retained || volume->cluster_id != id;
   });
+  // A running cluster may only be recording its ID again.
+  const bool is_new = !view.formed() && context.observed.slots.empty();
+  if (volumes.empty() && is_new) {
+    model::BeginOrigin(history, folder, backup_contract::kOriginMigration);
+    return model::WriteHistory(history);
+  }
+  std::erase_if(volumes, [](const plan::VolumeFacts* volume) { return !volume->position; });
+  // PVCs of a release before 0.6 do not say which timeline they are on, so there is no origin.
   if (volumes.empty()) return {};
   const model::VolumePosition& position = *plan::NewestOf(volumes)->position;
-  if (position == model::VolumePosition()) return {};
+  if (!is_new && position == model::VolumePosition()) return {};
   history.timelines = position.timelines;
   history.position = position.record;
-  if (position.outdated) {
-    model::StartTimeline(history, context.desired.uid(),
-                         {.cause = model::kCauseAdoption, .parent_cluster = id}, view.now());
+  if (is_new) {
+    const auto declined = FindDeclinedCopies(view);
+    model::ResumeOrigin(history, folder, id, view.now());
+    model::GiveUp(history, declined);
+    if (position.outdated || !declined.empty())
+      model::ForkAtOrigin(history, context.desired.uid(), id);
   }
   return model::WriteHistory(history);
 }
@@ -175,6 +225,9 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
     if (cluster.spec.bootstrap && history.position.received.empty())
       history.position.received = cluster.spec.bootstrap->handover;
     changes.merge(RecordRestoredBackup(context, history));
+  } else if (step.newborn) {
+    model::BeginOrigin(history, model::FolderOf(cluster), backup_contract::kOriginEmpty);
+    changes.merge(model::WriteHistory(history));
   }
   if (!step.newborn) changes.merge(InheritPosition(context, history, id));
   return WriteRecord(context, cluster, changes);
@@ -214,12 +267,9 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),
                                             api::MemberSelector(context.desired.identity())));
     if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " still exists");
-    const api::Time now = WallSeconds(context);
-    model::StartTimeline(history, context.desired.uid(),
-                         {.cause = model::kCauseUndoRecovery,
-                          .parent_cluster = model::RecordedClusterId(context.desired.cluster)},
-                         now);
-    history.recovered_at = now;
+    model::StartUndoRecoveryTimeline(history, context.desired.uid(),
+                                     model::RecordedClusterId(context.desired.cluster),
+                                     WallSeconds(context));
     changes[std::string(api::kAnnotationRecover)] = std::nullopt;
     changes[std::string(api::kAnnotationUndoRecovery)] = std::nullopt;
   }

@@ -39,6 +39,9 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step);
 Status Do(const Context& context, const plan::CloseTimeline& step);
 Status Do(const Context& context, const plan::RecordClosing& step);
 Status Do(const Context& context, const plan::AllowWrites& step);
+// origin.cc
+Status Do(const Context& context, const plan::RecordRevision& step);
+Status Do(const Context& context, const plan::RecordComparison& step);
 // slot.cc
 Status Do(const Context& context, const plan::CreateSlot& step);
 Status Do(const Context& context, const plan::MarkLeaving& step);

@@ -45,7 +45,9 @@ Status UpdateClaims(kube::Client& live, const Claims& claims, const model::Histo
 }  // namespace
 
 model::VolumePosition CurrentPosition(const model::History& history) {
-  return {history.timelines, history.position};
+  model::VolumePosition position{history.timelines, history.position};
+  position.record.comparison = {};
+  return position;
 }
 
 bool FollowsCluster(const api::EtcdCluster& cluster, const model::History& history,

@@ -207,6 +207,9 @@ plan::RestoredData RestoredDataIn(const Json& report) {
                            .start_revision = number(backup_contract::kStartRevisionField),
                            .source_cluster = text(backup_contract::kClusterIdField)},
                           std::nullopt};
+  data.state = backup_contract::ParseFolderPositions(text(backup_contract::kRestoredStateField));
+  data.target_states =
+      backup_contract::ParseFolderPositions(text(backup_contract::kTargetStatesField));
   if (!text(backup_contract::kNewerLocationField).empty()) {
     data.newer = api::RestoreSpec{.path = text(backup_contract::kNewerLocationField),
                                   .revision = number(backup_contract::kNewerRevisionField),

@@ -6,6 +6,8 @@
 #include "foundation/base/strings.h"
 #include "operator/api/names.h"
 #include "operator/api/truncated_name.h"
+#include "operator/cluster/plan/choices.h"
+#include "operator/cluster/plan/ranking.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/model/approval.h"
 
@@ -120,6 +122,11 @@ std::optional<std::string> OutdatedApproval(const View& view) {
     const bool is_for_loss =
         annotation == api::kAnnotationRecover ? !value.empty() : model::IsPlanId(value);
     if (!is_for_loss) continue;
+    const model::Comparison& comparison = view.desired().history.position.comparison;
+    if (model::IsPlanId(value) && (comparison.holds_clients || !comparison.others.empty())) {
+      const auto copies = comparison.holds_clients ? LossChoices(view) : OfferOtherCopies(view);
+      if (IsAskingStores(view) || std::ranges::count(copies, value, &api::Choice::id) > 0) continue;
+    }
     const auto undo = UndoRecoveryChoice(view);
     if (!undo || undo->id != value) return std::string(annotation);
   }

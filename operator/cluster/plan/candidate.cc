@@ -31,7 +31,10 @@ constexpr auto kConcerns = std::to_array<ConcernRow>({
      " loses less, but has a warning of its own"},
     {Concern::kStoreMayBeNewer, Risk::kNewerCopy, "A backup store may have newer data"},
     {Concern::kSourceIsNewer, Risk::kNewerCopy, "They lack newer data of ",
-     ", which spec.bootstrap.restore names. Its last revision is "},
+     ", whose last revision is "},
+    {Concern::kOwnWritesAreLost, Risk::kNewerCopy,
+     "This cluster has writes that the copy lacks, or may get them at any time. Its volumes are "
+     "kept for an undo"},
     {Concern::kVolumesMayBeNewer, Risk::kNewerCopy, "The retained PVCs ",
      " may have newer data; see docs/troubleshoot/recover-from-volumes.md"},
     {Concern::kVolumesHaveOwnWrites, Risk::kNewerCopy, "The PVCs ",

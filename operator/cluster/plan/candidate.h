@@ -22,6 +22,7 @@ enum class Concern : std::uint8_t {
   kLaterChoiceIsNewer,
   kStoreMayBeNewer,
   kSourceIsNewer,
+  kOwnWritesAreLost,
   kVolumesMayBeNewer,
   kVolumesHaveOwnWrites,
   kUnusableVolumes,

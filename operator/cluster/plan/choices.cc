@@ -1,6 +1,7 @@
 #include "operator/cluster/plan/choices.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "operator/api/names.h"
 #include "operator/cluster/plan/approval.h"
@@ -8,12 +9,14 @@
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/memory.h"
+#include "operator/cluster/plan/other_copies.h"
 #include "operator/cluster/plan/ranking.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/failed_restore.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update_approval.h"
+#include "operator/model/origin.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -86,13 +89,14 @@ std::optional<Loss> LossOf(const View& view) {
 
 StoresToAsk FindStoresToAsk(const View& view) {
   const std::optional<Loss> loss = LossOf(view);
-  if (loss != Loss::kRecreated) return loss ? StoresToAsk::kAll : StoresToAsk::kNone;
+  if (!loss) return IsComparing(view) ? StoresToAsk::kNamed : StoresToAsk::kNone;
+  if (loss != Loss::kRecreated) return StoresToAsk::kAll;
   const std::vector<VolumeSet> sets = EarlierVolumeSets(view);
-  if (view.desired().history.order || FindApprovedSet(view, sets) != nullptr)
-    return StoresToAsk::kNone;
+  const model::History& history = view.desired().history;
+  if (history.order || !history.last_restore.restore.empty()) return StoresToAsk::kNone;
   if (sets.empty()) return NamedHandover(view) ? StoresToAsk::kNone : StoresToAsk::kAll;
   if (sets.front().recency != Recency::kCurrent) return StoresToAsk::kAll;
-  return SourceMayBeNewer(view, sets.front()) ? StoresToAsk::kNamedSource : StoresToAsk::kNone;
+  return SourceMayBeNewer(view, sets.front()) ? StoresToAsk::kNamed : StoresToAsk::kNone;
 }
 
 bool IsAskingStores(const View& view) {
@@ -117,8 +121,13 @@ bool IsLastingLoss(const View& view) {
 
 std::vector<Choice> LossChoices(const View& view) {
   const std::optional<Loss> loss = LossOf(view);
-  if (!loss || IsAskingStores(view)) return {};
-  return RankChoices(view, *loss);
+  if (IsAskingStores(view)) return {};
+  if (loss) return RankChoices(view, *loss);
+  const model::History& history = view.desired().history;
+  const bool is_resumed = IsComparing(view) && view.HasQuorum() &&
+                          history.position.comparison.holds_clients &&
+                          !model::AwaitsRevision(history);
+  return is_resumed ? RankResumedData(view) : std::vector<Choice>();
 }
 
 Plan OfferChoices(const View& view, Plan wait) {
@@ -174,6 +183,9 @@ std::vector<Choice> ListChoices(const View& view, const Plan& plan) {
   if (update) choices.push_back(*update);
   const auto undo = UndoRecoveryChoice(view);
   if (undo && !IsApproved(view, undo->id)) choices.push_back(*undo);
+  if (IsComparing(view) && view.HasQuorum() &&
+      !view.desired().history.position.comparison.others.empty())
+    std::ranges::move(OfferOtherCopies(view), std::back_inserter(choices));
   return choices;
 }
 

@@ -28,9 +28,10 @@ enum class Loss : std::uint8_t {
 };
 std::optional<Loss> LossOf(const View& view);
 
-// The backup stores that the choices depend on. Current PVCs are compared only with the source that
-// spec.bootstrap.restore names.
-enum class StoresToAsk : std::uint8_t { kNone, kNamedSource, kAll };
+// The backup stores that the choices depend on. kNamed: those that the cluster and its schedules
+// name, with which its volumes or members are compared (other_copies.h). kAll: also those of its
+// EtcdBackups, for the choices after a loss.
+enum class StoresToAsk : std::uint8_t { kNone, kNamed, kAll };
 StoresToAsk FindStoresToAsk(const View& view);
 bool IsAskingStores(const View& view);
 
@@ -40,10 +41,12 @@ bool IsLastingLoss(const View& view);
 // The least loss first. Empty until every store has answered or failed to.
 std::vector<api::Choice> LossChoices(const View& view);
 
-// Makes `wait` ask the user to approve one of them. REQUIRES: there is a loss.
+// Makes `wait` ask the user to approve one of them. REQUIRES: there is a loss, or another copy
+// keeps resumed members from serving.
 Plan OfferChoices(const View& view, Plan wait);
 
-// status.choices: these if `plan` waits for them, a pending update, and the undo of a recovery.
+// status.choices: these if `plan` waits for them, a pending update, the undo of a recovery, and the
+// other copies that a serving cluster knows of.
 std::vector<api::Choice> ListChoices(const View& view, const Plan& plan);
 
 }  // namespace quorate::op::plan

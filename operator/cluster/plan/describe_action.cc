@@ -89,6 +89,8 @@ struct ActionText {
     return s.closing ? "recording the closing" : "removing the record of the closing";
   }
   Text operator()(const AllowWrites&) const { return "allowing writes"; }
+  Text operator()(const RecordRevision&) const { return "recording the members' revision"; }
+  Text operator()(const RecordComparison&) const { return "recording what the stores have"; }
   Text operator()(const Defragment& s) const { return "defragmenting " + s.slot; }
   Text operator()(const AllowDowngrade& s) const {
     return "enabling a downgrade to etcd " + s.version;

@@ -154,8 +154,10 @@ std::string ImageFor(const Desired& desired, const PodOrigin& pod) {
 
 // How the cluster forms after it was stopped for a return: from the backup, or from its own volumes
 // if even the record of its id is lost. What the spec said about its first beginning is over.
-api::BootstrapSpec BootstrapOf(const model::LastRestore& last_restore) {
+api::BootstrapSpec BootstrapOf(const api::ClusterSpec& spec,
+                               const model::LastRestore& last_restore) {
   api::BootstrapSpec bootstrap;
+  if (spec.bootstrap) bootstrap.continue_from = spec.bootstrap->continue_from;
   bootstrap.restore = last_restore.source;
   if (!last_restore.source) bootstrap.adopt = true;
   return bootstrap;
@@ -236,7 +238,7 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster,
     ForgetFullStore(desired);  // of the cluster that gave way
   }
   if (!desired.history.last_restore.restore.empty())
-    spec.bootstrap = BootstrapOf(desired.history.last_restore);
+    spec.bootstrap = BootstrapOf(spec, desired.history.last_restore);
   SettleCompaction(cluster, spec.config);
   SettleCare(cluster, spec);
   desired.written_size = std::exchange(spec.storage.size, api::StorageSizeOf(cluster));

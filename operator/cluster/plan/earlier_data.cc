@@ -6,6 +6,7 @@
 #include "foundation/base/strings.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/memory.h"
+#include "operator/cluster/plan/other_copies.h"
 #include "operator/cluster/plan/removed_members.h"
 #include "operator/model/approval.h"
 #include "operator/model/restore_target.h"
@@ -48,7 +49,8 @@ Volumes VolumesWithOwnWrites(const View& view) {
   Volumes volumes;
   for (const VolumeSet& set : FindVolumeSets(view, EarlierVolumes(view))) {
     const auto& position = set.newest->position;
-    if (set.IsOutdated() || IsUnusedCopy(set) || (position && position->record.IsHandedOver()))
+    if (set.IsOutdated() || DataOf(view, set).is_unused_copy ||
+        (position && position->record.IsHandedOver()))
       continue;
     volumes.insert(volumes.end(), set.volumes.begin(), set.volumes.end());
   }
@@ -59,7 +61,8 @@ Volumes VolumesWithOwnWrites(const View& view) {
 
 bool AsksForAdoption(const View& view) {
   const auto& bootstrap = view.spec().bootstrap;
-  return bootstrap && bootstrap->adopt.value_or(bootstrap->adopt_if_present == true);
+  return bootstrap &&
+         bootstrap->adopt.value_or(bootstrap->adopt_if_present == true || Continues(view));
 }
 
 bool AsksForNewestState(const View& view) {
@@ -90,7 +93,7 @@ bool HasEarlierData(const View& view) {
     if (IsApproved(view, requested->choice.id)) return false;
     if (sets.empty()) return NeedsApproval(view, requested->choice);
   }
-  if (sets.empty()) return bootstrap.adopt == true && !bootstrap.restore;
+  if (sets.empty()) return Continues(view) || (bootstrap.adopt == true && !bootstrap.restore);
   if (FindApprovedSet(view, sets) != nullptr) return true;
   if (sets.front().attached && !AsksForAdoption(view)) return false;  // left to IdentityConflict
   // A source that the user has named goes before data that the user has given up.
@@ -169,23 +172,11 @@ Candidate AdoptionCandidate(const View& view, const VolumeSet& set) {
   return adoption;
 }
 
-bool IsUnusedCopy(const VolumeSet& set) {
-  const auto& position = set.newest->position;
-  if (!position || !position->record.closing || !position->record.received.empty()) return false;
-  const std::vector<model::Timeline>& timelines = position->timelines;
-  return timelines.size() == 1 && timelines.front().parent_cluster.empty() &&
-         timelines.front().start_revision == position->record.closing->revision;
-}
-
 bool SourceMayBeNewer(const View& view, const VolumeSet& set) {
-  const std::string& path = view.observed().restore.path;
-  if (path.empty() || NamedHandover(view) || set.attached) return false;
+  if (set.attached) return false;
   const auto& position = set.newest->position;
-  if (!position) return AsksForNewestState(view) && !AsksForAdoption(view);  // only to list it
-  return AsksForNewestState(view) || path.ends_with("latest") ||
-         std::ranges::none_of(position->timelines, [&](const model::Timeline& timeline) {
-           return timeline.source.starts_with(path);
-         });
+  if (position) return SourceToCompare(view, position->timelines).has_value();
+  return !NamedHandover(view) && AsksForNewestState(view) && !AsksForAdoption(view);  // to list it
 }
 
 std::optional<Candidate> RequestedRestore(const View& view) {

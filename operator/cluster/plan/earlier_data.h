@@ -39,9 +39,7 @@ std::string AdoptionIdOf(const View& view, const VolumeSet& set);
 const VolumeSet* FindApprovedSet(const View& view, const std::vector<VolumeSet>& sets);
 // With the risks that the PVCs themselves show.
 Candidate AdoptionCandidate(const View& view, const VolumeSet& set);
-// Whether the set was closed before its cluster had written anything, as after a trial move.
-bool IsUnusedCopy(const VolumeSet& set);
-// Whether spec.bootstrap.restore may give other data than that which these PVCs were made from.
+// Whether the source in spec.bootstrap is compared with these PVCs before they are adopted.
 bool SourceMayBeNewer(const View& view, const VolumeSet& set);
 // spec.bootstrap.restore as a choice, unless it asks for the newest state, which the resolver
 // lists.

@@ -8,13 +8,10 @@
 
 namespace quorate::op::plan {
 
-bool MayLackItsTimelines(const View& view) {
-  return model::TimelinesOf(view.desired().cluster, view.desired().history).empty() &&
-         WasAdopted(view);
-}
+namespace {
 
-backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume,
-                                        const backup_contract::Position& source) {
+backup_contract::Position GuessAgainst(const View& view, const VolumeFacts& volume,
+                                       const backup_contract::Position& source) {
   backup_contract::Position position = PositionOf(volume);
   if (!position.known() || !source.known()) return position;
   const std::vector<model::Timeline>& timelines = volume.position->timelines;
@@ -34,6 +31,39 @@ backup_contract::Position GuessPosition(const View& view, const VolumeFacts& vol
   std::string& parent = position.spans.back().timeline;
   if (parent == backup_contract::kInitialTimeline) parent = source.spans.back().timeline;
   return position;
+}
+
+// The PVCs of a cluster that was created from a backup know only the timeline of that backup.
+backup_contract::Position WithStoredAncestors(const View& view,
+                                              backup_contract::Position position) {
+  const auto extend = [&](const backup_contract::Position& stored) {
+    if (!DescendsFrom(position, stored)) return;
+    const auto oldest = std::ranges::find(stored.spans, position.spans.back().timeline,
+                                          &backup_contract::Span::timeline);
+    if (oldest == stored.spans.end() || position.spans.back().last < oldest->start) return;
+    position.spans.insert(position.spans.end(), oldest + 1, stored.spans.end());
+    std::ranges::copy(stored.replaced, std::back_inserter(position.replaced));
+  };
+  for (const StoreAnswer& answer : view.observed().loss.stores) {
+    if (answer.of_source || !answer.resolution) continue;
+    extend(answer.resolution->newest);
+    for (const auto& point : answer.resolution->points) extend(point.position);
+  }
+  return position;
+}
+
+}  // namespace
+
+bool MayLackItsTimelines(const View& view) {
+  return model::TimelinesOf(view.desired().cluster, view.desired().history).empty() &&
+         WasAdopted(view);
+}
+
+backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume) {
+  const std::vector<StoreAnswer>& stores = view.observed().loss.stores;
+  const auto named = std::ranges::find(stores, true, &StoreAnswer::is_named);
+  if (named == stores.end() || !named->resolution) return PositionOf(volume);
+  return WithStoredAncestors(view, GuessAgainst(view, volume, named->resolution->newest));
 }
 
 bool SeemsNewer(const api::Choice& choice, const api::Choice& other) {

@@ -17,11 +17,9 @@ namespace quorate::op::plan {
 // Whether the cluster may have adopted PVCs that did not say which timeline they are on.
 bool MayLackItsTimelines(const View& view);
 
-// The position of a PVC for the comparison with `source`, which spec.bootstrap.restore names. Older
-// releases did not record which cluster a restore came from, and their adoptions lost the
-// timelines.
-backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume,
-                                        const backup_contract::Position& source);
+// The position of a PVC without an origin, for the comparison with the stores. Older releases did
+// not record which cluster a restore came from, and their adoptions lost the timelines.
+backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume);
 
 // Whether `choice` seems to have more than `other`.
 bool SeemsNewer(const api::Choice& choice, const api::Choice& other);

@@ -29,7 +29,8 @@ Verdict IdentityRules(const View& view) {
 // Members need their Services and certificates, also to be stopped in order. A hibernated cluster,
 // and one with a doubtful source, gets no members.
 Verdict PrerequisiteRules(const View& view) {
-  return AskInOrder(view, {Surroundings, Reopen, HandOver, Alone<Hibernate>, CheckDataSource});
+  return AskInOrder(
+      view, {Surroundings, CompareCopies, Reopen, HandOver, Alone<Hibernate>, CheckDataSource});
 }
 
 // A membership change that has begun ends before another begins. A recovery or restore goes before

@@ -9,9 +9,12 @@
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/older_data.h"
+#include "operator/cluster/plan/other_copies.h"
 #include "operator/cluster/plan/removed_members.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/undo.h"
+#include "operator/model/approval.h"
+#include "operator/model/origin.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
@@ -25,16 +28,35 @@ using Candidates = std::vector<Candidate>;
 constexpr std::size_t kRestoreChoicesMax = 8;
 constexpr std::size_t kAdoptionChoicesMax = 4;
 
+// Of diverged copies, the one that lacks fewer of the other's revisions loses less.
+bool LosesLess(const backup_contract::Position& copy, const backup_contract::Position& other) {
+  const Order order = Compare(copy, other);
+  if (order != Order::kDiverged && order != Order::kUnknown) return order == Order::kContains;
+  return CountMissing(copy, other) < CountMissing(other, copy);
+}
+
 bool IsNewerCopy(const Candidate& copy, const Candidate& other) {
   if (!copy.position.known() || !other.position.known())
     return SeemsNewer(copy.choice, other.choice);
   return Compare(copy.position, other.position) == Order::kContains;
 }
 
+bool HasRisk(const Candidate& copy, api::Risk risk) {
+  return std::ranges::count(copy.choice.risks, risk) > 0;
+}
+
 // A copy that was given up, or that has failed, comes late however much it has.
 bool RanksAbove(const Candidate& copy, const Candidate& other) {
-  const bool is_sound = copy.choice.risks.empty();
-  return is_sound == other.choice.risks.empty() ? IsNewerCopy(copy, other) : is_sound;
+  const auto is_sound = [](const Candidate& one) {
+    return !HasRisk(one, api::Risk::kAbandoned) && !HasRisk(one, api::Risk::kFailedBefore);
+  };
+  if (is_sound(copy) != is_sound(other)) return is_sound(copy);
+  if (Compare(copy.position, other.position) == Order::kDiverged)
+    return LosesLess(copy.position, other.position);
+  const bool is_safe = copy.choice.risks.empty();
+  return is_safe == other.choice.risks.empty() || Contains(copy.position, other.position)
+             ? IsNewerCopy(copy, other)
+             : is_safe;
 }
 
 Concern ConcernOf(const backup_contract::Obstacle& obstacle) {
@@ -114,6 +136,24 @@ bool MayLackOwnWrites(const View& view, const backup_contract::RestorePoint& poi
   });
 }
 
+// Whether a copy that the point lacks writes of has left the point's timeline, or never was on it.
+bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
+  if (!point.position.known()) return false;
+  if (view.formed() && view.HasQuorum()) return true;
+  return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
+    return answer.resolution &&
+           Compare(point.position, answer.resolution->newest) == Order::kDiverged;
+  });
+}
+
+// A continued cluster takes a copy by itself only if no store has anything else.
+bool LacksStoredWrites(const View& view, const Candidate& restore) {
+  return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
+    const backup_contract::Resolution& stored = *answer.resolution;
+    return !stored.points.empty() && !Contains(restore.position, stored.points.front().position);
+  });
+}
+
 Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
                            const backup_contract::RestorePoint& point, std::int64_t newest) {
   Choice choice{.action = ChoiceAction::kRestore,
@@ -124,12 +164,16 @@ Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
                 .time = api::ParsePreciseTime(point.time),
                 .discarded_revisions = CountDiscarded(view, point, newest),
                 .side = point.side};
+  // Another branch may have writes from before the time of this one.
+  const bool is_branch = point.abandoned || !point.side.empty() || IsBranch(view, point);
   choice.description = "Restore revision " + std::to_string(point.revision) +
                        " from EtcdBackupStore " + answer.store + " (base backup " + point.location +
-                       "). " + DescribeLostWrites(view, choice.time);
+                       "). " +
+                       (is_branch ? "Writes on other branches of the history are lost."
+                                  : DescribeLostWrites(view, choice.time));
   const auto source = MakeStartRestore("", choice).source;
   Candidate candidate{std::move(choice), point.position};
-  if (answer.of_source && MayLackOwnWrites(view, point))
+  if (answer.of_source && !view.HasQuorum() && MayLackOwnWrites(view, point))
     candidate.Add(Concern::kOwnBackupsMayBeNewer);
   if (point.abandoned) candidate.Add(Concern::kAbandoned);
   for (const api::EtcdRestore& restore : view.observed().loss.restores) {
@@ -185,9 +229,9 @@ void InsertSurvivor(const View& view, Choice choice, Candidates& all) {
         backup_contract::MakePosition(view.desired().history.timelines, recovery.choice.timeline,
                                       ToHex(view.cluster_id().value), recovery.choice.revision);
   }
-  const auto place = std::ranges::find_if_not(
+  const auto below = std::ranges::stable_partition(
       all, [&](const Candidate& restore) { return RanksAbove(restore, recovery); });
-  all.insert(place, std::move(recovery));
+  all.insert(below.begin(), std::move(recovery));
 }
 
 // A restore that has failed is listed late, although its cause may have gone.
@@ -251,45 +295,80 @@ void NoteCommonRisks(const View& view, Loss loss, const QuorumAssessment& quorum
   for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, copy);
 }
 
-// The PVCs of a cluster that was created from a backup know only the timeline of that backup.
-backup_contract::Position WithStoredAncestors(const View& view,
-                                              backup_contract::Position position) {
-  const auto extend = [&](const backup_contract::Position& stored) {
-    if (!DescendsFrom(position, stored)) return;
-    const auto oldest = std::ranges::find(stored.spans, position.spans.back().timeline,
-                                          &backup_contract::Span::timeline);
-    if (oldest == stored.spans.end() || position.spans.back().last < oldest->start) return;
-    position.spans.insert(position.spans.end(), oldest + 1, stored.spans.end());
-    std::ranges::copy(stored.replaced, std::back_inserter(position.replaced));
-  };
+// Compares current data with the stores. Returns whether a copy there blocks it.
+bool NoteOtherCopies(const View& view, const OwnData& own, Candidate& adoption,
+                     Candidates& restores) {
   for (const StoreAnswer& answer : view.observed().loss.stores) {
-    if (answer.of_source) continue;
-    extend(answer.resolution->newest);
-    for (const auto& point : answer.resolution->points) extend(point.position);
+    // A cluster resumes without its own store. Another cluster may have stopped for a move.
+    if (answer.of_source && !IsRead(answer) && !Continues(view) && !view.formed() &&
+        ConcernOf(*answer.resolution->obstacle) == Concern::kUnreadableStore &&
+        own.position.known())
+      NoteObstacle(answer, adoption);
   }
-  return position;
+  std::vector<std::string> noted;
+  for (const OtherCopy& other : FindOtherCopies(view, own)) {
+    const std::string folder =
+        other.copy.folder.empty() ? view.observed().restore.path : other.copy.folder;
+    if (!other.blocks || std::ranges::count(noted, folder) > 0) continue;
+    noted.push_back(folder);
+    adoption.Add(Concern::kSourceIsNewer, folder, std::to_string(other.copy.position.revision()));
+    if (other.order != Order::kDiverged || restores.empty()) continue;
+    adoption.choice.side = view.desired().ns() + "/" + view.desired().name();
+    if (restores.front().choice.side.empty()) restores.front().choice.side = folder;
+  }
+  return !noted.empty();
 }
 
-// Compares current PVCs with the source that the manifest names. Returns whether they are behind.
-bool CompareWithSource(const View& view, const StoreAnswer& answer, const VolumeSet& set,
-                       Candidate& adoption, Candidates& restores) {
-  const backup_contract::Resolution& source = *answer.resolution;
-  // A cluster resumes without its own store. Another cluster may have stopped for a move.
-  const bool is_unread = source.obstacle && source.newest_revision == 0 && source.points.empty() &&
-                         ConcernOf(*source.obstacle) == Concern::kUnreadableStore;
-  if (is_unread && answer.of_source && adoption.position.known()) NoteObstacle(answer, adoption);
-  const Order order = Compare(
-      WithStoredAncestors(view, GuessPosition(view, *set.newest, source.newest)), source.newest);
-  if (order != Order::kContained && order != Order::kDiverged) return false;
-  // A copy whose source still runs is a cluster of its own.
-  if (!source.has_stopped && !DescendsFrom(source.newest, adoption.position)) return false;
-  const std::string& path = view.observed().restore.path;
-  adoption.Add(Concern::kSourceIsNewer, path, std::to_string(source.newest.revision()));
-  if (order == Order::kDiverged && !restores.empty()) {
-    adoption.choice.side = view.desired().ns() + "/" + view.desired().name();
-    if (restores.front().choice.side.empty()) restores.front().choice.side = path;
+// The place after the last restore that loses less, and not before `first`.
+std::ptrdiff_t PlaceAmong(const Candidates& all, const OwnData& own, std::ptrdiff_t first) {
+  const auto loses_less = [&](const Candidate& other) {
+    return other.choice.action == ChoiceAction::kRestore &&
+           !HasRisk(other, api::Risk::kAbandoned) && LosesLess(other.position, own.position);
+  };
+  return std::find_if(all.rbegin(), all.rend() - first, loses_less).base() - all.begin();
+}
+
+// The best restore point of each other copy.
+Candidates RestoresOfOtherCopies(const View& view, const OwnData& own) {
+  Candidates all;
+  for (const OtherCopy& other : FindOtherCopies(view, own)) {
+    const auto& points = other.answer->resolution->points;
+    const auto best = std::ranges::find_if(points, [&](const backup_contract::RestorePoint& point) {
+      return point.side.empty() || point.side == other.copy.folder;
+    });
+    backup_contract::Copy stored = other.copy;
+    if (best == points.end() || best->abandoned) continue;
+    stored.position = best->position;
+    const Order order = Compare(own.origin, own.position, stored);
+    const auto has_it = [&](const Candidate& one) {
+      return Contains(one.position, best->position);
+    };
+    if (order == Order::kSame || order == Order::kContains || std::ranges::any_of(all, has_it))
+      continue;
+    Candidate restore = RestoreCandidate(view, *other.answer, *best, 0);
+    restore.choice.discarded_revisions.reset();
+    restore.choice.undoable = true;
+    if (order != Order::kContained || !model::HoldsClients(view.desired().history))
+      restore.Add(Concern::kOwnWritesAreLost);
+    const auto place = std::ranges::find_if(
+        all, [&](const Candidate& one) { return LosesLess(restore.position, one.position); });
+    all.insert(place, std::move(restore));
   }
-  return true;
+  return all;
+}
+
+Volumes MemberVolumes(const View& view) {
+  Volumes volumes = OwnVolumes(view);
+  std::erase_if(volumes, [](const VolumeFacts* volume) { return volume->retained; });
+  return volumes;
+}
+
+std::vector<Choice> ToChoices(const View& view, Candidates all, std::vector<Choice> choices = {}) {
+  for (Candidate& copy : all) choices.push_back(ToChoice(std::move(copy)));
+  for (Choice& choice : choices) {
+    if (choice.id.empty()) choice.id = PlanIdOf(view, choice);
+  }
+  return choices;
 }
 
 // Outdated PVCs come after the restores, however much they have: they were given up.
@@ -300,25 +379,16 @@ void InsertAdoptions(const View& view, Candidates& all) {
   std::ptrdiff_t place = 0;
   for (const VolumeSet& set : sets) {
     Candidate adoption = AdoptionCandidate(view, set);
-    const bool is_current = set.recency == Recency::kCurrent;
-    bool is_behind = !is_current && std::ranges::any_of(all, [&](const Candidate& other) {
-      return other.choice.action == ChoiceAction::kRestore && IsNewerCopy(other, adoption);
-    });
-    if (is_behind) adoption.Add(Concern::kStoreMayBeNewer);
-    for (const StoreAnswer& answer : view.observed().loss.stores) {
-      if (is_current) {
-        is_behind |= CompareWithSource(view, answer, set, adoption, all);
-      } else {
-        NoteObstacle(answer, adoption);
-      }
-    }
-    if (is_behind || set.IsOutdated()) {
-      // If the newer data cannot be restored, current PVCs have all that the restores would give.
-      const auto has_all_of = [&](const Candidate& other) {
-        return is_current && other.choice.action == ChoiceAction::kRestore &&
-               Contains(adoption.position, other.position);
-      };
-      place = std::find_if_not(all.rbegin(), all.rend() - place, has_all_of).base() - all.begin();
+    if (set.recency == Recency::kCurrent) {
+      const OwnData own = DataOf(view, set);
+      if (NoteOtherCopies(view, own, adoption, all)) place = PlaceAmong(all, own, place);
+    } else {
+      const bool is_behind = std::ranges::any_of(all, [&](const Candidate& other) {
+        return other.choice.action == ChoiceAction::kRestore && IsNewerCopy(other, adoption);
+      });
+      if (is_behind) adoption.Add(Concern::kStoreMayBeNewer);
+      for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, adoption);
+      if (is_behind || set.IsOutdated()) place = std::ssize(all);
     }
     all.insert(all.begin() + place++, std::move(adoption));
   }
@@ -339,6 +409,9 @@ std::vector<Choice> RankChoices(const View& view, Loss loss) {
     if (copy.choice.action == ChoiceAction::kRestore) NoteNewerVolumes(view, loss, copy);
     if (loss == Loss::kRecreated) NoteHandoverOfVolumes(view, copy);
     NoteCommonRisks(view, loss, quorum, copy);
+    if (Continues(view) && &copy == all.data() && copy.choice.risks.empty() &&
+        copy.choice.action == ChoiceAction::kRestore && LacksStoredWrites(view, copy))
+      copy.Add(Concern::kStoreMayBeNewer);
     copy.choice.undoable = can_undo;
   }
   if (loss == Loss::kRecreated) {
@@ -352,11 +425,32 @@ std::vector<Choice> RankChoices(const View& view, Loss loss) {
                                       view.desired().history.last_restore.name + ".",
                        .discarded_revisions = 0});
   }
-  for (Candidate& copy : all) choices.push_back(ToChoice(std::move(copy)));
-  for (Choice& choice : choices) {
-    if (choice.id.empty()) choice.id = PlanIdOf(view, choice);
+  return ToChoices(view, std::move(all), std::move(choices));
+}
+
+std::vector<Choice> RankResumedData(const View& view) {
+  const OwnData own = DataOfMembers(view);
+  Candidates all = RestoresOfOtherCopies(view, own);
+  for (Candidate& restore : all) {
+    for (const StoreAnswer& answer : view.observed().loss.stores) NoteObstacle(answer, restore);
+    if (Continues(view) && LacksStoredWrites(view, restore)) restore.Add(Concern::kStoreMayBeNewer);
   }
-  return choices;
+  Candidate adoption{
+      {.action = ChoiceAction::kAdopt,
+       .description = "Resume on the PVCs " + NamesOf(MemberVolumes(view)) +
+                      ". They end at revision " + std::to_string(own.position.revision()) + ".",
+       .timeline = model::CurrentTimelineId(view.desired().history),
+       .revision = own.position.revision()},
+      own.position};
+  // Expiring leases raise the revision, which must not void an approval.
+  adoption.choice.id = model::MakePlanId(view.desired().uid() + " Resume");
+  NoteOtherCopies(view, own, adoption, all);
+  all.insert(all.begin() + PlaceAmong(all, own, 0), std::move(adoption));
+  return ToChoices(view, std::move(all));
+}
+
+std::vector<Choice> OfferOtherCopies(const View& view) {
+  return ToChoices(view, RestoresOfOtherCopies(view, DataOfMembers(view)));
 }
 
 std::string StoreWarnings(const View& view) {

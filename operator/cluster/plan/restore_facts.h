@@ -29,12 +29,14 @@ struct StoreAnswer {
   std::string store;
   // A store that cannot be read has an obstacle and no points. nullopt: it is being asked.
   std::optional<backup_contract::Resolution> resolution{};
-  bool of_source = false;  // about the other cluster that spec.bootstrap.restore names
+  bool of_source = false;  // about the other cluster that spec.bootstrap names
+  bool is_named = false;   // about the store and the folder that spec.bootstrap names
 
   bool operator==(const StoreAnswer&) const = default;
 };
 
-// Read only while the cluster cannot come back by itself (LossOf in choices.h).
+// Read only while the cluster cannot come back by itself (LossOf in choices.h), or while it is
+// compared with its stores (other_copies.h).
 struct LossFacts {
   std::vector<StoreAnswer> stores;
   std::vector<api::EtcdRestore> restores;  // those of this cluster

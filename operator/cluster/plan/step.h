@@ -19,6 +19,7 @@
 #include "operator/api/values.h"
 #include "operator/cluster/plan/closing_steps.h"
 #include "operator/cluster/plan/identity_facts.h"
+#include "operator/cluster/plan/origin_steps.h"
 #include "operator/cluster/plan/volume_steps.h"
 #include "operator/model/history.h"
 
@@ -250,6 +251,7 @@ using Step =
                  CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
                  CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
                  SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AbortRestore,
-                 BindApproval, RecordRestore, SetQuotas, CloseTimeline, RecordClosing, AllowWrites>;
+                 BindApproval, RecordRestore, SetQuotas, CloseTimeline, RecordClosing, AllowWrites,
+                 RecordRevision, RecordComparison>;
 
 }  // namespace quorate::op::plan

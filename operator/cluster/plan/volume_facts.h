@@ -24,6 +24,9 @@ struct RestoredData {
   model::Timeline fork;
   // A newer restore point of this cluster's name; only its path, revision and timeline are set.
   std::optional<api::RestoreSpec> newer;
+  // See backup_contract::kRestoredStateField.
+  std::vector<backup_contract::FolderPosition> state{};
+  std::vector<backup_contract::FolderPosition> target_states{};
   bool operator==(const RestoredData&) const = default;
 };
 

@@ -26,10 +26,12 @@
 #include "operator/cluster/status/encryption_status.h"
 #include "operator/cluster/status/member_status.h"
 #include "operator/cluster/status/operation.h"
+#include "operator/cluster/status/other_data.h"
 #include "operator/cluster/status/reached_status.h"
 #include "operator/cluster/status/warnings.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
+#include "operator/model/origin.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::status {
@@ -326,7 +328,8 @@ Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOpe
       !plan.Is<plan::Stopped>() && !plan.IsRefused() && !busy && found.complaint.empty() &&
       !found.update_failed &&
       (found.hibernating ? status.replicas == 0
-                         : found.available && complete && view.observed().auth_problem.empty());
+                         : found.available && complete && view.observed().auth_problem.empty() &&
+                               !model::HoldsClients(view.desired().history));
   return found;
 }
 
@@ -357,8 +360,9 @@ std::string Summary(const api::ClusterStatus& status, const Findings& found) {
     }
   }
   if (found.planned && !found.complaint.empty()) text += ",Degraded";
-  for (const char* type : {"Stalled", "UpdateWaits", "QuorumOnOneNode", "QuorumInOneZone",
-                           "DrainHeld", "CertificatesNeedAttention"}) {
+  for (const char* type :
+       {"Stalled", "UpdateWaits", "QuorumOnOneNode", "QuorumInOneZone", "DrainHeld",
+        "CertificatesNeedAttention", "OtherDataExists", "EarlierClusterFound"}) {
     if (IsTrue(status.conditions, type)) text += std::string(",") + type;
   }
   return text;
@@ -403,11 +407,6 @@ void SetServing(const View& view, const plan::Plan& plan, const Findings& found,
 }
 
 void SetBackup(const BackupSummary& backups, Conditions& out) {
-  if (backups.earlier_cluster.empty()) {
-    out.Remove("EarlierClusterFound");
-  } else {
-    out.Set("EarlierClusterFound", true, "BackupsOfEarlierCluster", backups.earlier_cluster);
-  }
   if (backups.missing_key.empty()) {
     out.Remove("BackupKeyMissing");
   } else {
@@ -439,6 +438,7 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found, con
           found.complaint.empty() ? no_complaint : found.complaint);
   SetBackup(backups, out);
   SetWarnings(view, outcome.upkeep, out);
+  WarnOfOtherData(view, backups.earlier_cluster, out);
   // kstatus expects that Reconciling and Stalled exist only while they are true, and never both.
   const bool stalled = plan.NeedsUser() && !view.spec().paused;
   if (found.progressing && !stalled) {

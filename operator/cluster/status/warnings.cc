@@ -43,7 +43,6 @@ constexpr const char* kEvenMembers = "EvenNumberOfMembers";
 constexpr const char* kUpdateWaits = "UpdateWaits";
 constexpr const char* kWindows = "MaintenanceWindowsInvalid";
 constexpr const char* kNetworkPolicy = "NetworkPolicyMissing";
-constexpr const char* kOtherData = "OtherDataExists";
 constexpr const char* kSpecIgnored = "SpecPartlyIgnored";
 
 // A member rejects writes when less than 64 MiB of its volume are free, and its two newest WAL
@@ -288,29 +287,6 @@ void WarnOfSettings(const View& view, Conditions& out) {
 
 // Warns when the cluster runs although possibly newer data exists under its name. Retained PVCs are
 // not reported, because the user has already decided to keep them.
-void WarnOfOtherData(const View& view, Conditions& out) {
-  plan::Volumes volumes = plan::KeptVolumes(view);
-  std::erase_if(volumes, [](const plan::VolumeFacts* volume) { return volume->retained; });
-  const bool declined = view.spec().bootstrap && view.spec().bootstrap->adopt == false;
-  if (view.formed() && !volumes.empty() && !declined) {
-    return out.Set(kOtherData, true, "VolumesOfEarlierCluster",
-                   "the PVCs " + plan::NamesOf(volumes) +
-                       " hold data of another cluster with this name; to use that data, delete "
-                       "this EtcdCluster and its own PVCs, and re-create it with "
-                       "spec.bootstrap.adopt: true; otherwise set spec.bootstrap.adopt to false");
-  }
-  const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto newer = annotations.find(std::string(api::kAnnotationNewerBackup));
-  if (newer == annotations.end()) return out.Remove(kOtherData);
-  out.Set(kOtherData, true, "NewerBackup",
-          "the backup store has newer data for this cluster name than spec.bootstrap.restore "
-          "restored. To restore it, create an EtcdRestore with spec.source: " +
-              newer->second +
-              " (set both path and revision: without the revision, the archived writes are left "
-              "out). To dismiss this warning, remove the annotation " +
-              newer->first);
-}
-
 void ReportUndoOption(const View& view, Conditions& out) {
   const auto undo = plan::UndoRecoveryChoice(view);
   if (!undo || plan::IsApproved(view, undo->id)) return out.Remove(kRecoveryCanBeUndone);
@@ -325,7 +301,7 @@ void SetWarnings(const View& view, const std::vector<api::Violation>& upkeep, Co
     for (const char* type :
          {kDrainHeld, kQuorumOnOneNode, kQuorumInOneZone, kSmallVolume, kVolumesFull, kDatabaseFull,
           kCertificates, kNewCa, kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy,
-          kSpecIgnored, kOtherData, kOldEtcd, kRecoveryCanBeUndone}) {
+          kSpecIgnored, kOldEtcd, kRecoveryCanBeUndone}) {
       out.Remove(type);
     }
     return;
@@ -342,7 +318,6 @@ void SetWarnings(const View& view, const std::vector<api::Violation>& upkeep, Co
   WarnOfHeldUpdate(view, out);
   WarnOfSettings(view, out);
   WarnOfIgnoredSettings(view, upkeep, out);
-  WarnOfOtherData(view, out);
   ReportUndoOption(view, out);
 }
 

@@ -15,6 +15,7 @@
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/history.h"
+#include "operator/model/origin.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -123,9 +124,13 @@ Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster&
                                                          bool exists, std::string& missing) {
   // A cluster that has lost all members briefly looks as if it were bootstrapping. Its pod is kept,
   // because only the pod knows where the archive ends.
-  const bool bootstrapping = !exists && cluster.status.plan.operation == api::Operation::kBootstrap;
+  const model::History history = model::HistoryOf(cluster);
+  // A new pod needs the complete origin and fork.
+  const bool bootstrapping =
+      !exists && (cluster.status.plan.operation == api::Operation::kBootstrap ||
+                  api::AwaitsAdoption(cluster) || model::HoldsClients(history));
   // Closed members wait for the archive to catch up.
-  const auto closing = model::HistoryOf(cluster).position.closing;
+  const auto& closing = history.position.closing;
   const bool is_awaited = closing && !closing->stored.has_value() &&
                           status::IsTrue(cluster.status.conditions, "Available");
   const bool runs = ((!cluster.meta.deleted && cluster.spec.replicas > 0) || is_awaited) &&

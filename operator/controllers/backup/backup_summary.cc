@@ -153,7 +153,10 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
     summary.last.last_successful_time = last_good->status.completion_time;
     summary.last.last_successful_revision = last_good->status.revision;
     summary.stored_bytes = last_good->status.stored_bytes;
-    if (last_good->status.completion_time > model::BranchTimeOf(cluster)) {
+    const model::History history = model::HistoryOf(cluster);
+    const std::string& earlier = last_good->status.earlier_cluster_backup;
+    if (last_good->status.completion_time > model::BranchTimeOf(history) &&
+        !IsNamedIn(history.position.origin.given_up, earlier.substr(0, earlier.rfind('/')))) {
       summary.earlier_cluster = DescribeEarlierCluster(last_good->spec, last_good->status);
     }
   }

@@ -7,6 +7,7 @@
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
+#include "operator/model/origin.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
@@ -75,7 +76,10 @@ const Json* JobContainerStatus(const Json& pod) {
 }
 
 void AddTimelines(const api::EtcdCluster& cluster, JobSpec& job) {
-  const auto timelines = model::TimelinesOf(cluster);
+  const model::History history = model::HistoryOf(cluster);
+  if (const auto origin = model::OriginOf(cluster, history); origin.known())
+    job.environment[contract::kOriginVariable] = FormatFolderOrigin(origin);
+  const auto timelines = model::TimelinesOf(cluster, history);
   if (timelines.empty()) return;
   job.environment[contract::kTimelinesVariable] = contract::FormatTimelines(timelines);
 }

@@ -39,7 +39,7 @@ inline constexpr const char* kAnnotationReturnsTo = "quorate.dev/returns-to";
 // On a pod whose log or report names keys of etcd, so that the support bundle leaves it out.
 inline constexpr const char* kLabelNamesKeys = "quorate.dev/names-keys";
 
-// Tells the job about the cluster's timelines, if it has ever branched.
+// Tells the job about the cluster's origin, and its timelines if it has ever branched.
 void AddTimelines(const api::EtcdCluster& cluster, JobSpec& job);
 
 // The status of the container that runs quoratectl; nullptr: it has none yet. Webhooks may have

@@ -13,10 +13,12 @@
 #include "operator/api/validate.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/backup/store_placement.h"
 #include "operator/controllers/backup/stored_manifests.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/phases.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/origin.h"
 #include "operator/model/tools_release.h"
 
 namespace quorate::op::controllers::backup {
@@ -43,13 +45,27 @@ std::string ManifestsPodName(const std::string& cluster) {
   return cluster + "-manifests";
 }
 
+// What the folder's origin has gained without a write, which the stores must learn before the next
+// backup; empty: nothing.
+std::string LaterFactsOf(const api::EtcdCluster& cluster) {
+  const auto origin = model::OriginOf(cluster, model::HistoryOf(cluster));
+  if (origin.reopened.empty() && origin.given_up.empty()) return {};
+  return FormatFolderOrigin(origin);
+}
+
 // By store. A rebuild reads the folder with the newest data, which may be that of an earlier UID.
 Result<std::map<std::string, ManifestsTarget>> FindManifestsTargets(
     kube::Reader& cached, const api::EtcdCluster& cluster) {
   std::map<std::string, ManifestsTarget> targets;
   std::set<std::string> in_use;
-  for (const auto& schedule : TRY(ListSchedulesOf(cached, cluster)))
+  for (const auto& schedule : TRY(ListSchedulesOf(cached, cluster))) {
     in_use.insert(schedule.spec.store_ref.name);
+    if (!LaterFactsOf(cluster).empty()) {
+      targets[schedule.spec.store_ref.name] = {
+          {.store_ref = schedule.spec.store_ref, .copy_store_ref = schedule.spec.copy_store_ref},
+          model::FolderOf(cluster)};
+    }
+  }
   for (const kube::ObjectPtr& backup :
        TRY(cached.ListByField(resources::kEtcdBackups, cluster.meta.namespace_name,
                               kClusterRefField, cluster.meta.name))) {
@@ -71,7 +87,7 @@ Result<std::map<std::string, ManifestsTarget>> FindManifestsTargets(
   if (const auto& archive = cluster.spec.archive) {
     in_use.insert(archive->store_ref.name);
     ManifestsTarget& target = targets[archive->store_ref.name];
-    target.folder = cluster.meta.namespace_name + "/" + cluster.meta.name + "/" + cluster.meta.uid;
+    target.folder = model::FolderOf(cluster);
     target.stores.store_ref = archive->store_ref;
     if (archive->copy_store_ref) target.stores.copy_store_ref = archive->copy_store_ref;
   }
@@ -122,7 +138,8 @@ std::string ManifestsDigest(const api::EtcdCluster& cluster, const std::string& 
   Json spec = StoredSpecOf(cluster);
   // It is often turned off after a refused deletion has already removed the users and schedules.
   spec.erase("deletionProtection");
-  return api::ShortHash(DumpJson(Json::array({store, target.folder, spec})));
+  return api::ShortHash(DumpJson(Json::array({store, target.folder, spec})) +
+                        LaterFactsOf(cluster));
 }
 
 bool LacksSaveManifests(const api::EtcdCluster& cluster) {
@@ -142,20 +159,6 @@ std::map<std::string, std::string> DigestsAtUpgrade(
       digests[store] = ManifestsDigest(cluster, store, target);
   }
   return digests;
-}
-
-// A ReadWriteOnce PVC can be attached only to the node of the pod that is using it.
-Result<bool> IsStoreOnPvc(kube::Reader& cached, const kube::ObjectRef& store) {
-  const auto object = TRY(kube::FindObject(cached, resources::kEtcdBackupStores, store));
-  return object && kube::Find(*object, "/spec/pvc") != nullptr;
-}
-
-// Not required, because the archiver may be absent, and most such PVCs are ReadWriteMany.
-void PreferArchiverNode(const std::string& cluster, Json& placement) {
-  Json term{{"topologyKey", "kubernetes.io/hostname"}};
-  term["labelSelector"]["matchLabels"][std::string(api::kLabelArchive)] = cluster;
-  placement["affinity"]["podAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"] =
-      Json::array({{{"weight", 100}, {"podAffinityTerm", term}}});
 }
 
 }  // namespace
@@ -215,9 +218,8 @@ Status ManifestsController::Start(const api::EtcdCluster& cluster, const api::Ba
   JobSpec spec =
       runner_.MakeSpec(api::ToJson(cluster), ManifestsPodName(cluster.meta.name), &approved);
   if (LacksSaveManifests(approved)) spec.image = runner_.OperatorsImage(approved);
-  if (cluster.spec.archive &&
-      TRY(IsStoreOnPvc(context_.cached, {cluster.meta.namespace_name, store})))
-    PreferArchiverNode(cluster.meta.name, spec.placement);
+  TRY(PreferArchiverNode(context_.cached, cluster, store, spec));
+  AddTimelines(cluster, spec);
   spec.command = {backup_contract::kSaveManifestsCommand, folder};
   spec.environment[backup_contract::kManifestsVariable] =
       TRY(MakeStoredManifests(context_.cached, cluster, stores)).list;

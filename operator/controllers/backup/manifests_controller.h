@@ -1,5 +1,6 @@
 // ManifestsController: stores a cluster's manifests again whenever its approved spec changes, so
-// that a rebuild does not combine the newest data with the spec of the last backup.
+// that a rebuild does not combine the newest data with the spec of the last backup. The same pod
+// records in the folder's origin that the cluster has reopened, or has given up another copy.
 //
 // A short pod writes them to each store that has the cluster's archive or recent backups. An
 // annotation of the cluster records which spec each store has. Other objects trigger nothing,

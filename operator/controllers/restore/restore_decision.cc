@@ -125,7 +125,10 @@ bool IsMadeForLoss(const api::EtcdRestore& restore) {
 bool IsSuperseded(const RestoreInput& input) {
   const api::ObjectMeta& meta = input.restore.meta;
   if (!IsMadeForLoss(input.restore)) return false;
-  return status::IsTrue(input.cluster->status.conditions, "Available") ||
+  // Members with a quorum may still lack the writes of another copy.
+  const model::Comparison& comparison = input.history.position.comparison;
+  const bool lacks_data = comparison.holds_clients || !comparison.others.empty();
+  return (status::IsTrue(input.cluster->status.conditions, "Available") && !lacks_data) ||
          (meta.created && model::BranchTimeOf(input.history) > meta.created);
 }
 

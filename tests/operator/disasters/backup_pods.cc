@@ -108,6 +108,9 @@ class BackupPods::ArchivePod {
     options.timelines =
         contract::ParseTimelines(VariableOf(container, contract::kTimelinesVariable).value_or("[]"))
             .value();
+    if (const auto origin = VariableOf(container, contract::kOriginVariable);
+        origin && pods_.model_.writes_origins)
+      options.origin = contract::ParseFolderOrigin(*origin).value();
     options.find_key = [&](const std::string& name, std::string_view id) {
       return keys.Find(name, id);
     };
@@ -261,7 +264,12 @@ BackupPods::Exit BackupPods::RunContainer(const kube::Json& container, std::stri
        .terminal = false,
        .read_password = {},
        .run = {},
-       .environment = [&](const std::string& name) { return VariableOf(container, name); },
+       .environment =
+           [&](const std::string& name) {
+             const bool is_hidden =
+                 name == backup_contract::kOriginVariable && !model_.writes_origins;
+             return is_hidden ? std::nullopt : VariableOf(container, name);
+           },
        .interrupted =
            [&](std::chrono::milliseconds time) {
              if (may_wait && time.count() > 0) waits = true;

@@ -1,8 +1,8 @@
 #include "tests/operator/disasters/data_model.h"
 
 #include <algorithm>
-#include <utility>
 #include <span>
+#include <utility>
 
 #include "foundation/base/check.h"
 

@@ -66,7 +66,7 @@ class DataModel {
   std::optional<std::string> FindDeletedAmongNewestScheduled(std::size_t count);
 
   bool writes_origins = true;  // false: the pods get only what an operator of 0.6 tells them
-  sim::Disk disk{1};                               // of all pods; it has the stores
+  sim::Disk disk{1};           // of all pods; it has the stores
   std::map<std::string, Accounts> saved_accounts;  // by the location of their backup
 
  private:
@@ -87,7 +87,7 @@ class DataModel {
   void ForgetDeletedObjects();
 
   std::vector<Write> writes_{Write{0, {}}};
-  std::vector<Object> intact_;  // oldest first
+  std::vector<Object> intact_;              // oldest first
   std::map<std::string, WriteId> backups_;  // by location
   std::vector<std::string> scheduled_;      // keys of snapshots, oldest first
   bool has_lost_objects_ = false;

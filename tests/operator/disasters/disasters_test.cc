@@ -153,15 +153,17 @@ TEST(RecreationTest, ARecoveryFromAMinorityNeedsNoBaseBackup) {
   ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from the store"});
 }
 
-TEST(RecreationTest, ARecoveryOfALaggingMinorityReplacesTheEarlierFolder) {
+TEST(RecreationTest, WhatARecoveryCouldNotSeeIsOfferedAndGivenUpForGood) {
   Drill drill(1, {});
   drill.RestoreEarlierWrite();  // the revisions are now as high as only a restore makes them
   drill.Work(25);
   drill.DeleteAndApply(
       {.current_volumes = 0b001, .old_volumes = 0, .survivor_lag = 3, .outage_seconds = 20});
-  drill.Work(45);
+  drill.Work(90);
+  drill.AwaitAllMembers();
   drill.RecreateFromStore();
-  ExpectOutcomes(drill, {"choice: Recover", "re-creation: newest, from the store"});
+  ExpectOutcomes(
+      drill, {"choice: Recover", "other data: given up", "re-creation: newest, from the store"});
   EXPECT_FALSE(drill.outcomes().contains("choice: Restore")) << drill.log();
 }
 

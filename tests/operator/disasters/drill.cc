@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/legacy/use_count.h"
 #include "operator/api/names.h"
 
 namespace quorate::op::disasters {
@@ -13,6 +14,7 @@ namespace resources = kube::resources;
 Drill::Drill(std::uint64_t seed, const DrillOptions& options)
     : options_(options), random_(seed), git_(MakeManifests(options)) {
   model_.writes_origins = !options.begins_with_0_6;
+  legacy_uses_ = backup::legacy::UseCount();
   site_ = MakeSite("db");
   planned_.source_folder = site_->folder();
   expected_ = {.event = "creation", .exactly = 0};
@@ -21,6 +23,7 @@ Drill::Drill(std::uint64_t seed, const DrillOptions& options)
   AwaitAllMembers();
   CheckPasswords();
   TakeBackup();
+  debts_ = {.calm_from = scene().clock().Now()};  // no earlier point has a base backup
 }
 
 void Drill::Work(std::uint64_t seconds) {
@@ -260,6 +263,9 @@ void Drill::Tick(bool may_write) {
   }
   if (site_->servers.running() != served_ && site_->IsReachable()) CheckNewDatabase();
   OweWrites();
+  if (!options_.begins_with_0_6 && options_.version == DrillOptions().version &&
+      backup::legacy::UseCount() != legacy_uses_)
+    Fail("data of this release has needed the inference of 0.6");
   if (!scene().rests) Fail("the operator never becomes idle");
   if (!site_->servers.violations().empty()) Fail(scene().Violations());
 }
@@ -276,7 +282,8 @@ void Drill::Count(const std::string& outcome) {
 void Drill::Fail(const std::string& why) {
   if (std::exchange(is_over_, true)) return;
   failure_ = why;
-  Log("failure: " + why + "\n" + scene().Diagnostics());
+  Log("failure: " + why + "\n" + kube::Annotation(scene().Cluster(), model::kAnnotationPosition) +
+      "\n" + scene().Diagnostics());
   if (peer_) Log("the peer: " + peer_->scene.Diagnostics());
 }
 

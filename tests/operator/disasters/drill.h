@@ -2,11 +2,11 @@
 //
 // Whenever clients reach another database than before, it is compared with what the user is owed
 // (ledger.h). After a loss or a re-creation it must have every write that any volume or store has.
-// If no choice gives that, the first one must lose least, and say so. A released manifest may resume
-// on older volumes, but must then offer the newest copy within a minute. A sound store must have
-// every write that is older than the archive's interval, and every restore from it must succeed.
-// A restored cluster must start above every revision that clients have seen. A rebuilt cluster must
-// get the last served spec, and the clients' passwords must work.
+// If no choice gives that, the first one must lose least, and say so. A released manifest may
+// resume on older volumes, but must then offer the newest copy within a minute. A sound store must
+// have every write that is older than the archive's interval, and every restore from it must
+// succeed. A restored cluster must start above every revision that clients have seen. A rebuilt
+// cluster must get the last served spec, and the clients' passwords must work.
 //
 // During a planned stop or a move, clients write in every second and after every job. All of those
 // writes must be served afterwards, and only an approval lets both sides of a handover accept
@@ -27,9 +27,9 @@
 #include <string>
 #include <vector>
 
+#include "tests/operator/disasters/ledger.h"
 #include "tests/operator/disasters/manifests.h"
 #include "tests/operator/disasters/site.h"
-#include "tests/operator/disasters/ledger.h"
 
 namespace quorate::op::disasters {
 
@@ -249,8 +249,8 @@ class Drill {
   bool holds_base_backups_ = false;
   bool has_late_objects_ = false;  // created after the cluster began to serve
 
-  bool is_pausing_ = false;        // clients do not write
-  bool can_undo_ = false;          // the volumes from before the last restore were complete
+  bool is_pausing_ = false;  // clients do not write
+  bool can_undo_ = false;    // the volumes from before the last restore were complete
   Expectation expected_;
   std::optional<Outdated> outdated_;
   Debts debts_;
@@ -266,6 +266,7 @@ class Drill {
   Manifests git_;
   Planned planned_;
   int rehearsals_ = 0;
+  std::uint64_t legacy_uses_ = 0;  // of the whole process, when the drill began
   std::unique_ptr<Site> site_;
   std::unique_ptr<Site> other_site_;  // a rehearsal, or the original of a copy
   std::unique_ptr<Site> peer_;        // the other side of a move

@@ -3,9 +3,9 @@
 // Thread: pure functions.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
-#include <chrono>
 
 #include "operator/kube/object.h"
 #include "operator/kube/resource.h"

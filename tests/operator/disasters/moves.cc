@@ -65,7 +65,8 @@ void Drill::SwitchToTarget(const std::string& event, const std::string& handover
   acknowledged_.clear();
   const bool has_own_writes = std::exchange(planned_.peer_has_own_writes, handover.empty());
   const bool has_earlier_data = handover.empty() && !site_->Volumes().empty();
-  EndPlannedEvent(event, has_own_writes || has_earlier_data || options_.has_mishaps);
+  EndPlannedEvent(event,
+                  has_own_writes || has_earlier_data || options_.has_mishaps || rehearsals_ > 0);
 }
 
 void Drill::TryMove(bool writes) {

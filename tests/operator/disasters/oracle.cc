@@ -102,9 +102,9 @@ std::optional<WriteId> Drill::StateOf(const Json& choice) const {
   std::optional<WriteId> newest;
   for (const Site::Volume& volume : site_->Volumes()) {
     const std::string name = kube::Name(volume.claim);
-    const bool is_named =
-        action == "Adopt" ? kube::Text(choice, "/description").find(name) != std::string::npos
-                          : name == api::VolumeName(kube::Text(choice, "/member"));
+    const bool is_named = action == "Adopt"
+                              ? kube::Text(choice, "/description").find(name) != std::string::npos
+                              : name == api::VolumeName(kube::Text(choice, "/member"));
     if (is_named && volume.database)
       newest = std::max(newest, std::optional(LastWriteIn(volume.database->State())));
   }

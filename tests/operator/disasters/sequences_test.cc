@@ -28,10 +28,10 @@ enum class Event : std::uint8_t {
   kRestore,
   kUndo,
 };
-constexpr auto kEventNames = std::to_array(
-    {"hibernation", "move by hibernation", "handover", "deletion of the peer", "unused rehearsal",
-     "rehearsal", "reinstallation", "loss of Kubernetes", "failover", "rollback of the volumes",
-     "loss of volumes", "restore", "undo"});
+constexpr auto kEventNames =
+    std::to_array({"hibernation", "move by hibernation", "handover", "deletion of the peer",
+                   "unused rehearsal", "rehearsal", "reinstallation", "loss of Kubernetes",
+                   "failover", "rollback of the volumes", "loss of volumes", "restore", "undo"});
 
 struct Sequence {
   std::array<Event, 3> events{};

@@ -57,9 +57,11 @@ void Site::ForgetOrigins() {
     if (position.empty() && object["kind"] == "EtcdCluster")
       annotations.erase(model::kAnnotationPosition);
     annotations.erase("quorate.dev/newer-backup");
-    if (object.contains("/status/history"_json_pointer)) object["status"]["history"].erase("position");
+    if (object.contains("/status/history"_json_pointer))
+      object["status"]["history"].erase("position");
   };
-  for (const kube::Resource& resource : {resources::kEtcdClusters, resources::kPersistentVolumeClaims}) {
+  for (const kube::Resource& resource :
+       {resources::kEtcdClusters, resources::kPersistentVolumeClaims}) {
     for (const auto& object : scene.api.List(resource, ns()))
       scene.api.Mutate(resource, kube::RefOf(object->json()), forget);
   }

@@ -87,26 +87,26 @@ void Drill::Approve(const Json& choice, const Json& choices) {
 // The operator reads another cluster's folder only in the store that spec.bootstrap names.
 bool Drill::NameSecondStoreAsSource() {
   const Json cluster = scene().Cluster();
-  const std::string field = cluster["spec"].contains("/bootstrap/continueFrom"_json_pointer)
-                                ? "continueFrom"
-                                : "restore";
+  const std::string field =
+      cluster["spec"].contains("/bootstrap/continueFrom"_json_pointer) ? "continueFrom" : "restore";
   if (kube::Text(cluster["spec"]["bootstrap"], "/" + field + "/storeRef/name") != kFirstStore ||
       planned_.source_folder == site_->folder() ||
       kube::Text(cluster, "/status/message").find("another source in") == std::string::npos ||
       !model_.FindNewestRestorable(last_write_, kSecondStore))
     return false;
   Count("another source");
-  scene().ChangeSpec([&](Json& live) { live["bootstrap"][field]["storeRef"] = RefTo(kSecondStore); });
+  scene().ChangeSpec(
+      [&](Json& live) { live["bootstrap"][field]["storeRef"] = RefTo(kSecondStore); });
   return true;
 }
 
 bool Drill::WarnsOfOtherData() const {
-  const std::string status = kube::Text(scene().Cluster(), "/status/summary");
-  return std::ranges::any_of(std::array{"OtherDataExists", "EarlierClusterFound"},
-                             [&](const char* type) {
-                               return scene().Condition(type) == "True" &&
-                                      status.find(type) != std::string::npos;
-                             });
+  const Json status = scene().Cluster().value("status", Json::object());
+  return std::ranges::any_of(status.value("conditions", Json::array()), [&](const Json& condition) {
+    const std::string reason = kube::Text(condition, "/reason");
+    return (reason == "NewerBackup" || reason == "BackupsOfEarlierCluster") &&
+           kube::Text(status, "/summary").find(kube::Text(condition, "/type")) != std::string::npos;
+  });
 }
 
 Json Drill::OfferedCopies() const {
@@ -157,9 +157,8 @@ void Drill::GiveUpOtherData() {
   }
   if (!lacks_writes) return Fail("the cluster warns of other data, although it has every write");
   Count("other data: given up");
-  scene().api.Mutate(resources::kEtcdClusters, scene().cluster_ref, [](Json& cluster) {
-    cluster["metadata"]["annotations"].erase(kNewerBackup);
-  });
+  scene().api.Mutate(resources::kEtcdClusters, scene().cluster_ref,
+                     [](Json& cluster) { cluster["metadata"]["annotations"].erase(kNewerBackup); });
   Await("the warning to end", [&] { return !WarnsOfOtherData(); });
 }
 

@@ -14,7 +14,10 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/cluster/plan/other_copies.h"
+#include "operator/cluster/plan/ranking.h"
 #include "operator/cluster/plan/removed_members.h"
+#include "operator/cluster/plan/rules/compare_copies.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -76,7 +79,9 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
 // The manifest that names the newest state does not ask to give up current PVCs that were in use.
 bool IsAskedFor(const View& view, const std::vector<VolumeSet>& sets, const api::Choice& first) {
   if (first.action == api::ChoiceAction::kAdopt) return AsksForAdoption(view);
-  if (!sets.empty() && sets.front().recency == Recency::kCurrent && !IsUnusedCopy(sets.front()))
+  if (Continues(view)) return true;
+  if (!sets.empty() && sets.front().recency == Recency::kCurrent &&
+      !DataOf(view, sets.front()).is_unused_copy)
     return false;
   return AsksForNewestState(view) && first.store == view.observed().restore.store_name;
 }
@@ -92,7 +97,24 @@ std::string DescribeRemovedMembers(const std::vector<VolumeSet>& sets) {
          "), but you can restore a snapshot of one: see docs/troubleshoot/recover-from-volumes.md";
 }
 
+// REQUIRES: the spec has bootstrap.continueFrom, and there are no PVCs.
+Plan AwaitStoredCopy(const View& view) {
+  const std::string why = "the cluster continues the data in its backup store";
+  if (IsAskingStores(view)) return OfferChoices(view, kAdopt.Wait<WaitingExclusively>("", why, ""));
+  if (!LossChoices(view).empty())
+    return OfferChoices(view, kAdopt.Stop("no copy of the data is known to be the newest", ""));
+  const std::string warnings = StoreWarnings(view);
+  Plan stop = kAdopt.Stop(
+      "the backup stores are not known to be empty, and offer nothing to restore" +
+          (warnings.empty() ? "" : ". " + warnings.substr(0, warnings.size() - 1)),
+      "the cause to be fixed, or another source in spec.bootstrap.continueFrom; to start empty, "
+      "remove that field");
+  stop.look_again = view.now() + std::chrono::seconds(10);
+  return stop;
+}
+
 Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
+  if (sets.empty() && Continues(view) && !AreStoresEmpty(view)) return AwaitStoredCopy(view);
   if (sets.empty() && NamedHandover(view)) {
     return OfferChoices(view,
                         kAdopt.Stop("an earlier cluster with this name has left data that the "
@@ -107,7 +129,8 @@ Plan AwaitChoice(const View& view, const std::vector<VolumeSet>& sets) {
   }
   const std::string names = " (" + NamesOf(sets.front().volumes) + ")";
   const bool restores = view.spec().bootstrap && view.spec().bootstrap->restore;
-  const std::string decline = restores         ? "false uses spec.bootstrap.restore"
+  const std::string decline = Continues(view)  ? "false, without continueFrom, starts empty"
+                              : restores       ? "false uses spec.bootstrap.restore"
                               : view.MovesIn() ? "false migrates"
                                                : "false starts empty";
   if (!AsksForAdoption(view) && !sets.front().IsOutdated()) {
@@ -156,8 +179,14 @@ Verdict Adopt(const View& view) {
     for (const VolumeSet& set : sets) {
       if (AdoptionIdOf(view, set) == choices.front().id) return TakeOver(view, set.volumes);
     }
-    return std::nullopt;  // Bootstrap restores it
+    if (!Continues(view)) return std::nullopt;  // Bootstrap restores it
+    constexpr PlanMaker kContinue{kAdopt.rule, api::Operation::kRestore};
+    if (Verdict restore = ContinueWith(view, kContinue, choices.front()))
+      return Exclusively(std::move(restore));
   }
+  if (sets.empty() && Continues(view) && view.spec().bootstrap->adopt != true &&
+      AreStoresEmpty(view))
+    return std::nullopt;  // Bootstrap starts it empty
   return AwaitChoice(view, sets);
 }
 

@@ -26,6 +26,7 @@ Verdict Adopt(const View& view);
 Verdict IdentityConflict(const View& view);
 Verdict UndoRecovery(const View& view);
 Verdict Surroundings(const View& view);
+Verdict CompareCopies(const View& view);
 Verdict Reopen(const View& view);
 Verdict HandOver(const View& view);
 Verdict Hibernate(const View& view);

@@ -9,6 +9,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/placement.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
+#include "operator/cluster/plan/rules/compare_copies.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -97,6 +98,9 @@ Verdict NamePod(const View& view) {
     const bool serves = view.formed() && member.voter() && !pod->starts_new && stays;
     const char* role = RoleLabelOf(view, serves);
     if (pod->role == role) continue;
+    if (serves && pod->role == "voter" && model::HoldsClients(view.desired().history) &&
+        KeepsItsClients(view))
+      continue;
     return kSurroundings.Act(
         LabelPod{pod->name, pod->uid, role}, member.name,
         serves && member.leaving
@@ -191,7 +195,7 @@ Verdict Identify(const View& view) {
 Verdict Find(const View& view) {
   if (Verdict identity = Identify(view)) return identity;
   Verdict wait;
-  for (const Rule part : {EnsureOwners, EnsureServicesOf, EnsureNetworkPolicyOf,
+  for (const Rule part : {ReadRevision, EnsureOwners, EnsureServicesOf, EnsureNetworkPolicyOf,
                           EnsureCertificatesOf, AdmitClients, EnsureBudget, NamePod}) {
     Verdict verdict = WaitIfRefused(view, part(view));
     if (verdict && verdict->step()) return verdict;

@@ -13,8 +13,11 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/choices.h"
+#include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/memory.h"
+#include "operator/cluster/plan/other_copies.h"
+#include "operator/cluster/plan/rules/compare_copies.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/model/timeline.h"
 
@@ -96,6 +99,28 @@ std::string DescribeCause(const View& view, Loss loss) {
 
 }  // namespace
 
+Verdict CarryOutRestore(const View& view, const PlanMaker& plans, const StartRestore& step,
+                        const std::string& why) {
+  const api::EtcdRestore* const restore = FindRestore(view, step.restore);
+  if (restore == nullptr) return WaitIfRefused(view, plans.Act(step, "", why, {"BeginAnew"}));
+  const api::RestorePhase phase = restore->status.phase;
+  if (phase == api::RestorePhase::kCompleted || phase == api::RestorePhase::kFailed)
+    return std::nullopt;
+  return plans.WaitBriefly(
+      view, "", why,
+      "EtcdRestore " + step.restore + " to complete (" + std::string(api::Word(phase)) + ")");
+}
+
+Verdict ContinueWith(const View& view, const PlanMaker& plans, const api::Choice& newest) {
+  StartRestore step =
+      MakeStartRestore(api::TruncatedRestoreName(view.desired().name() + "-newest-" +
+                                                 api::ShortHash(view.desired().uid())),
+                       newest);
+  step.skips_test = view.members().empty();
+  return CarryOutRestore(view, plans, step,
+                         "EtcdBackupStore " + newest.store + " has the newest copy of the data");
+}
+
 Verdict TotalLoss(const View& view) {
   const std::optional<Loss> loss = LossOf(view);
   if (!loss || view.desired().history.order) return std::nullopt;
@@ -110,6 +135,14 @@ Verdict TotalLoss(const View& view) {
     return plans.WaitBriefly(view, "", why,
                              "EtcdRestore " + running->meta.name + " to complete (" +
                                  std::string(api::Word(running->status.phase)) + ")");
+  }
+  // A backup tool has brought the EtcdCluster back without its volumes.
+  if (loss == Loss::kAllVolumes && Continues(view) && IsResuming(view) && view.members().empty() &&
+      model::HoldsClients(view.desired().history)) {
+    const std::vector<api::Choice> choices = LossChoices(view);
+    if (!choices.empty() && choices.front().risks.empty()) {
+      if (Verdict restore = ContinueWith(view, kRestoreAfterLoss, choices.front())) return restore;
+    }
   }
   // QuorumLost and Adopt offer the choices of the other losses.
   if (loss != Loss::kAllVolumes && loss != Loss::kFailedRestore) return std::nullopt;

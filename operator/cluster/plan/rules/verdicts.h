@@ -11,6 +11,7 @@
 
 #include "operator/cluster/plan/addresses.h"
 #include "operator/cluster/plan/rules/rules.h"
+#include "operator/model/origin.h"
 
 namespace quorate::op::plan {
 
@@ -89,9 +90,11 @@ inline api::Operation OperationOf(api::SlotReason reason) {
 }
 
 // The role label of a pod; the client Service selects "voter". Restored data may predate spec.auth,
-// so its voters are "restored" until that is in effect.
+// so its voters are "restored" until that is in effect, and likewise while the position of earlier
+// data is being recorded.
 inline const char* RoleLabelOf(const View& view, bool is_voter) {
   if (!is_voter) return "learner";
+  if (model::HoldsClients(view.desired().history)) return "restored";
   for (const MemberView& member : view.members()) {
     if (member.volume() && member.volume()->restored) return "restored";
   }

@@ -97,7 +97,7 @@ void Model::RecordOrigin(const LatchClusterId& step) {
     history.position = position.record;
     if (position.outdated) {
       model::StartTimeline(history, desired.uid(),
-                           {.cause = model::kCauseAdoption, .parent_cluster = id},
+                           {.cause = backup_contract::kCauseAdoption, .parent_cluster = id},
                            TimeOf(state.now));
     }
   }
