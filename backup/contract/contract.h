@@ -171,9 +171,11 @@ inline constexpr const char* kTargetClusterVariable = "QUORATE_TARGET_CLUSTER";
 inline constexpr const char* kRestoreReceiptVariable = "QUORATE_RESTORE_RECEIPT";
 inline constexpr const char* kRestoreUidVariable = "QUORATE_RESTORE_UID";
 inline constexpr const char* kRestoreApprovedVariable = "QUORATE_RESTORE_APPROVED";
-// For `backup verify`: "true" if the operator will have no certificate for the restored members. If
-// the backup has authentication enabled, the second variable must then be root's password in it.
+// For `backup verify` and `restore`: "true" if the operator will have no certificate for the
+// restored members. If the backup has authentication enabled, the last variable must then be root's
+// password in it. With the second one "true" (0.7 and later), the restore sets that password.
 inline constexpr const char* kCheckRootPasswordVariable = "QUORATE_CHECK_ROOT_PASSWORD";
+inline constexpr const char* kSetRootPasswordVariable = "QUORATE_SET_ROOT_PASSWORD";
 inline constexpr const char* kRootPasswordVariable = "QUORATE_ROOT_PASSWORD";
 
 // Reasons in a failure report.

@@ -97,6 +97,14 @@ Status WriteLog(io::Disk& disk, const std::string& directory, const Plan& plan) 
   return writer->Sync();
 }
 
+Result<std::optional<std::string>> ChooseRootHash(io::Disk& disk, std::string_view path,
+                                                  const RestoreOptions& options) {
+  if (!options.choose_root_hash) return std::optional<std::string>();
+  const RootLogin login = TRY(ReadRootLogin(disk, path));
+  if (!login.is_required) return std::optional<std::string>();
+  return std::optional(TRY(options.choose_root_hash(login)));
+}
+
 // store: already has the history, in the directory `building`; null: nothing has been written.
 Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
                      const RestoreOptions& options, Plan& plan, const std::string& building,
@@ -105,6 +113,7 @@ Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
   const bool has_history = store != nullptr;
   if (!has_history) TRY(io::RemoveTree(disk, building));
   TRY(disk.MakeDirectories(building + "/snap"));
+  const std::optional<std::string> root_hash = TRY(ChooseRootHash(disk, path, options));
   const DatabaseChanges changes{restored.members,
                                 plan.conf_state,
                                 plan.last,
@@ -112,7 +121,8 @@ Status WriteDatabase(io::ChecksummedDisk& disk, std::string_view path,
                                 options.bump_revision,
                                 options.later,
                                 options.bumped_revision_min,
-                                options.dropped_accounts};
+                                options.dropped_accounts,
+                                root_hash};
   Revisions revisions;
   if (options.format == DatabaseFormat::kQuorate) {
     if (!has_history) store = TRY(StoreWriter::Create(disk, building));

@@ -24,6 +24,7 @@
 #include "backup/offline/account_names.h"
 #include "backup/offline/completeness.h"
 #include "backup/offline/later_history.h"
+#include "backup/offline/root_login.h"
 #include "backup/offline/store_writer.h"
 #include "foundation/io/checksummed_disk.h"
 #include "server/membership/member.h"
@@ -63,6 +64,8 @@ struct RestoreOptions {
   std::int64_t bumped_revision_min = 0;  // a bump raises the revision at least to this one
   AccountNames dropped_accounts{};       // left out; the other users lose these roles
   DatabaseFormat format = DatabaseFormat::kEtcd;
+  // Is called if the snapshot has authentication enabled, and returns the hash that root gets.
+  std::function<Result<std::string>(const RootLogin&)> choose_root_hash{};
   // Is called when only the renaming is left. After an error, there is no member.
   std::function<Status(const Restored&)> before_completion{};
 };

@@ -176,10 +176,15 @@ class Rewrite {
     const AccountNames& dropped = changes_.dropped_accounts;
     return ForEach("authUsers", [&](std::string_view name, std::string_view record) -> Status {
       if (dropped.users.contains(name)) return {};
-      if (dropped.roles.empty()) return out_.Put(name, record);
+      const bool sets_password = changes_.root_hash && name == "root";
+      if (dropped.roles.empty() && !sets_password) return out_.Put(name, record);
       authpb::User user;
       if (!user.ParseFromString(std::string(record)))
         return Error{Code::kDataLoss, "malformed user " + ToHex(name) + " in snapshot"};
+      if (sets_password) {
+        user.set_password(*changes_.root_hash);
+        if (user.options().no_password()) user.clear_options();
+      }
       const auto granted = user.roles();
       user.clear_roles();
       for (const std::string& role : granted) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct DatabaseChanges {
   LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
   std::int64_t bumped_revision_min = 0;
   AccountNames dropped_accounts{};
+  std::optional<std::string> root_hash{};  // replaces that of root's password
 };
 
 struct Revisions {

@@ -1,5 +1,8 @@
 #include "backup/offline/root_login.h"
 
+#include <cstring>
+
+#include "foundation/base/digest.h"
 #include "proto/auth.pb.h"
 #include "server/auth/password.h"
 #include "server/bolt/reader.h"
@@ -23,6 +26,14 @@ Result<std::string> ReadAuthRow(server::bolt::Reader& reader, std::string_view b
 
 bool RootLogin::Accepts(std::string_view password) const {
   return !is_required || (!password.empty() && server::auth::PasswordMatches(password, hash));
+}
+
+Result<std::string> RootLogin::HashFor(std::string_view password,
+                                       std::string_view cluster_token) const {
+  if (server::auth::PasswordMatches(password, hash)) return hash;
+  server::auth::Salt salt;
+  std::memcpy(salt.data(), Sha256::Of(hash + std::string(cluster_token)).data(), salt.size());
+  return server::auth::HashPassword(password, server::auth::kBcryptCostDefault, salt);
 }
 
 Result<RootLogin> ReadRootLogin(io::Disk& disk, std::string_view database) {

@@ -17,6 +17,9 @@ struct RootLogin {
 
   // Whether a client without a certificate gets root's access. "" stands for not logging in.
   bool Accepts(std::string_view password) const;
+  // A hash that accepts `password`. Its salt follows from the old hash and `cluster_token`, so that
+  // members which are restored one by one get the same data. Errors: kInvalidArgument.
+  Result<std::string> HashFor(std::string_view password, std::string_view cluster_token) const;
 };
 
 // `database` is in etcd's format. Errors: kDataLoss when it is malformed; the Disk's own.

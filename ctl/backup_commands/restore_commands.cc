@@ -44,18 +44,39 @@ std::string HowVerified(const Source& source, const backup::restore::VerifyResul
   return how;
 }
 
+bool ChecksRootPassword(const BackupRun& run) {
+  return run.Variable(backup_contract::kCheckRootPasswordVariable) == "true";
+}
+
+bool SetsRootPassword(const BackupRun& run) {
+  return run.Variable(backup_contract::kSetRootPasswordVariable) == "true";
+}
+
 Status CheckRootPassword(const BackupRun& run, const backup::offline::RootLogin& login) {
-  if (run.Variable(backup_contract::kCheckRootPasswordVariable) != "true") return {};
   const std::string password = run.Variable(backup_contract::kRootPasswordVariable);
   if (login.Accepts(password)) return {};
   const char* problem =
-      login.hash.empty() ? "root has no password in the backup; enable TLS before you restore it"
-      : password.empty()
-          ? "the backup has authentication enabled; put root's password into the cluster's root "
-            "Secret, and set spec.auth.enabled and spec.auth.useRootPassword"
+      password.empty()
+          ? "the backup has authentication enabled, and the operator could not log in; set "
+            "spec.auth.enabled and spec.auth.useRootPassword, or enable TLS"
+      : login.hash.empty()
+          ? "root has no password in the backup; enable TLS before you restore it"
           : "root has another password in the backup than in the cluster's root Secret; put the "
             "backup's password there, after etcdctl user passwd root if the cluster has another";
   return Error{Code::kFailedPrecondition, problem, backup_contract::kReasonRootPasswordMismatch};
+}
+
+Result<std::string> ChooseRootHash(const BackupRun& run, const backup::offline::RootLogin& login,
+                                   const std::string& cluster_token) {
+  const std::string password = run.Variable(backup_contract::kRootPasswordVariable);
+  if (!SetsRootPassword(run) || password.empty()) {
+    TRY(CheckRootPassword(run, login));
+    return login.hash;
+  }
+  auto hash = login.HashFor(password, cluster_token);
+  if (hash.ok()) return hash;
+  return backup::failure::BadArguments(
+      Annotate(hash.error(), backup_contract::kRootPasswordVariable).message);
 }
 
 cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
@@ -81,8 +102,10 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
         flags.checksum_only, Show(progress), {source->later.get(), with_hash});
   }();
   if (!verified.ok()) return run.Failed(verified.error());
-  const Status login = CheckRootPassword(run, verified->root_login);
-  if (!login.ok()) return run.Failed(login.error());
+  if (ChecksRootPassword(run) && !SetsRootPassword(run)) {
+    const Status login = CheckRootPassword(run, verified->root_login);
+    if (!login.ok()) return run.Failed(login.error());
+  }
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(session.clock().Now() - begin);
   backup::snapshot::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = verified->revision;
@@ -257,6 +280,11 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
   const Status added = AddOptionsFromStore(run, session, store, *source, *cluster, options);
   if (!added.ok()) return run.Failed(added.error());
   options.later = source->later.get();
+  if (ChecksRootPassword(run) || SetsRootPassword(run)) {
+    options.choose_root_hash = [&](const backup::offline::RootLogin& login) {
+      return ChooseRootHash(run, login, options.initial_cluster_token);
+    };
+  }
   // The source knows its restore point only after the archive has been replayed.
   const auto make_report = [&](const backup::offline::Restored& restored) {
     // Other data under the name of a move's target is that of trial copies and earlier moves.

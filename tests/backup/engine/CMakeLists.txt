@@ -11,7 +11,7 @@ quorate_test(backup_faults APART SOURCES store_faults_test.cc in_process_member.
 quorate_test(backup_handover SOURCES handover_records_test.cc handover_test.cc model_cluster.cc
   USES backup_snapshot bolt mvcc sim test_peers backup_restore ctl_backup_commands LABELS unit)
 quorate_test(backup_live APART SOURCES backup_test.cc USES base test_peers LABELS conformance TIMEOUT 120)
-add_dependencies(backup_live_test quoratectl)
+add_dependencies(backup_live_test quoratectl quorate-server)
 quorate_test(backup_inventory APART SOURCES live_inventory_test.cc USES backup_snapshot test_peers backup_restore LABELS conformance)
 add_dependencies(backup_inventory_test quorate-server)
 quorate_test(backup_archiver APART SOURCES archive_test.cc USES backup_snapshot test_peers backup_restore LABELS conformance TIMEOUT 120)

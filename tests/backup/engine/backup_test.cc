@@ -52,6 +52,7 @@ class BackupTest : public testing::Test {
          {"QUORATE_DELETED_ACCOUNTS", deleted_accounts_},
          {"QUORATE_TARGET_CLUSTER", target_cluster_},
          {"QUORATE_CHECK_ROOT_PASSWORD", root_password_ ? "true" : ""},
+         {"QUORATE_SET_ROOT_PASSWORD", sets_root_password_ ? "true" : ""},
          {"QUORATE_ROOT_PASSWORD", root_password_.value_or("")}});
   }
   void Upload(const std::string& file, const std::string& key) {
@@ -72,6 +73,7 @@ class BackupTest : public testing::Test {
   std::string deleted_accounts_;
   std::string target_cluster_;
   std::optional<std::string> root_password_;  // for a test restore to check
+  bool sets_root_password_ = false;
   std::unique_ptr<MinioServer> minio_;
   std::unique_ptr<EtcdServer> etcd_;
 };
@@ -166,6 +168,53 @@ TEST_F(BackupTest, ATestRestoreFailsIfRootCouldNotLogInToTheRestoredData) {
   EXPECT_EQ(verify("locked", std::nullopt), "passed") << "as for a cluster with TLS";
   EXPECT_EQ(verify("open", "new"), "passed");
   EXPECT_EQ(verify("open", ""), "passed");
+  sets_root_password_ = true;
+  EXPECT_EQ(verify("locked", "new"), "passed");
+  EXPECT_EQ(verify("locked", ""), "passed") << "the operator generates one before the restore";
+}
+
+TEST_F(BackupTest, ARestoreGivesRootTheClustersPasswordAndKeepsTheOtherAccounts) {
+  Etcdctl({"user", "add", "root:old"});
+  Etcdctl({"user", "grant-role", "root", "root"});
+  Etcdctl({"user", "add", "app:word"});
+  Etcdctl({"user", "grant-role", "app", "root"});
+  Etcdctl({"auth", "enable"});
+  const auto saved = Backup({"save", "--cluster-namespace=ns", "--cluster-name=db",
+                             "--cluster-uid=u", "--user=root:old"});
+  ASSERT_EQ(saved.exit, 0) << saved.err;
+  for (const std::string format : {"etcd", "quorate"}) {
+    SCOPED_TRACE(format);
+    const std::string data = scratch_.path() + "/" + format;
+    const EtcdServer::Ports ports;
+    const std::string peer = "http://127.0.0.1:" + std::to_string(ports.peer);
+    const auto restore = [&](const std::string& password, bool sets) {
+      root_password_ = password;
+      sets_root_password_ = sets;
+      return Backup({"restore", "ns/db/u/latest", "--data-dir=" + data,
+                     "--database-format=" + format, "--initial-cluster=default=" + peer,
+                     "--initial-advertise-peer-urls=" + peer});
+    };
+    for (const bool sets : {false, true}) {
+      ASSERT_EQ(restore("", sets).exit, 1) << "nobody could log in";
+      EXPECT_THAT(Report(), testing::HasSubstr(R"("reason":"RootPasswordMismatch")"));
+    }
+    const auto restored = restore("generated", true);
+    ASSERT_EQ(restored.exit, 0) << restored.err;
+    EXPECT_THAT(restored.out + restored.err + Report(),
+                testing::Not(testing::HasSubstr("generated")));
+
+    EtcdServer reborn(format == "etcd" ? Part("etcd") : test::Program("quorate-server"),
+                      {"--data-dir=" + data}, ports);
+    ASSERT_TRUE(reborn.AwaitHealthy()) << reborn.Log();
+    const auto can_read = [&](const std::string& user) {
+      return test::RunCommand({test::Program("etcdctl"), "--endpoints", reborn.endpoint(),
+                               "--user=" + user, "get", "key1"})
+                 .exit == 0;
+    };
+    EXPECT_TRUE(can_read("root:generated"));
+    EXPECT_FALSE(can_read("root:old"));
+    EXPECT_TRUE(can_read("app:word"));
+  }
 }
 
 TEST_F(BackupTest, ReportsTellTheOperatorTheTimelineAndWhetherThereIsNewerData) {
