@@ -14,6 +14,8 @@ namespace quorate::op::model {
 inline constexpr api::Release kClosingRelease{0, 6, 0};
 // The first release that stores and reads the origin of a folder.
 inline constexpr api::Release kOriginRelease{0, 7, 0};
+// The first release whose restore can check and set root's password.
+inline constexpr api::Release kRootPasswordRelease{0, 7, 0};
 
 // A downgrade keeps spec.version and sets an older tag. A tag that is no version says nothing.
 inline bool HasToolsOf(const api::ClusterSpec& spec, api::Release release) {

@@ -3,6 +3,7 @@
 #include "operator/model/account_record.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::model {
 
@@ -30,6 +31,12 @@ bool LogsInAsRoot(const api::EtcdCluster& cluster) {
   // A rollback removes the field before the operator has disabled authentication again.
   return !UsesTls(cluster) && (cluster.spec.auth.use_root_password.value_or(false) ||
                                !AccountRecordOf(cluster).version.empty());
+}
+
+RestoredLogin RestoredLoginOf(const api::EtcdCluster& cluster) {
+  if (UsesTls(cluster) || !HasToolsOf(cluster.spec, kRootPasswordRelease))
+    return RestoredLogin::kUnchanged;
+  return LogsInAsRoot(cluster) ? RestoredLogin::kSet : RestoredLogin::kRefused;
 }
 
 }  // namespace quorate::op::model

@@ -7,6 +7,8 @@
 // Thread: pure functions.
 #pragma once
 
+#include <cstdint>
+
 #include "operator/api/etcd_cluster.h"
 
 namespace quorate::op::model {
@@ -26,5 +28,13 @@ bool HasSeparateTrust(const api::EtcdCluster& cluster);
 
 // Whether the operator and the backup pods need root's password to call the members.
 bool LogsInAsRoot(const api::EtcdCluster& cluster);
+
+// What the pod that restores a member's volume does if the backup has authentication enabled.
+enum class RestoredLogin : std::uint8_t {
+  kUnchanged,  // the operator has a certificate, or the image is too old
+  kRefused,    // the restore fails, because the operator could not log in
+  kSet,        // root gets the password in the cluster's root Secret
+};
+RestoredLogin RestoredLoginOf(const api::EtcdCluster& cluster);
 
 }  // namespace quorate::op::model

@@ -36,6 +36,11 @@ Result<RootSecret> ReadRootSecret(kube::Reader& reader, const api::EtcdCluster& 
   return root;
 }
 
+kube::Json MakeRootSecret(const api::EtcdCluster& cluster, const std::string& password) {
+  return MakeRetainedSecret(cluster, RootSecretName(cluster.meta.name),
+                            {{"username", "root"}, {"password", password}});
+}
+
 std::string PasswordProblem(const std::string& password, const std::string& key) {
   constexpr std::size_t kBytesMax = 72;  // etcd refuses longer ones
   if (password.empty()) return "has no value for the key " + key + "; add it";

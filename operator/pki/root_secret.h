@@ -26,6 +26,8 @@ struct RootSecret {
 };
 
 Result<RootSecret> ReadRootSecret(kube::Reader& reader, const api::EtcdCluster& cluster);
+// The Secret for a password that the operator has generated.
+kube::Json MakeRootSecret(const api::EtcdCluster& cluster, const std::string& password);
 
 // Returns why the password supplied under this key cannot be used, as a phrase to follow "Secret
 // NAME ", or "". A password is used verbatim, so a trailing newline from a file would be part of

@@ -6,7 +6,7 @@
 // Every object that the Actor creates has the cluster's UID and, except for volumes, an owner
 // reference.
 //
-// Ownership: borrows Client, CertificateStore and Clock.
+// Ownership: borrows Client, CertificateStore, Clock and Random.
 // Thread: several workers, never two for one cluster.
 // Errors: kFailedPrecondition if the step no longer fits the present state: plan again. kAborted if
 // etcd or Kubernetes asks to try again in a moment. Otherwise those of Kubernetes and etcd, with
@@ -22,6 +22,7 @@
 #include "foundation/base/result.h"
 #include "foundation/etcdclient/client.h"
 #include "foundation/io/clock.h"
+#include "foundation/io/random.h"
 #include "operator/cluster/plan/desired.h"
 #include "operator/cluster/plan/observed.h"
 #include "operator/cluster/plan/step.h"
@@ -41,7 +42,7 @@ class Actor {
   };
 
   Actor(kube::Client& kube, pki::CertificateStore& cert_store, Connector connect, io::Clock& clock,
-        Options options);
+        io::Random& random, Options options);
 
   Status Act(const plan::Desired& desired, const plan::Observed& observed, const plan::Step& step);
 
@@ -50,6 +51,7 @@ class Actor {
   pki::CertificateStore& cert_store_;
   const Connector connect_;
   io::Clock& clock_;
+  io::Random& random_;
   const Options options_;
 };
 

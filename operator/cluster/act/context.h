@@ -21,6 +21,7 @@ struct Context {
   pki::CertificateStore& cert_store;
   const Connector& connect;
   io::Clock& clock;
+  io::Random& random;
   std::chrono::milliseconds patience;
   const plan::Desired& desired;
   const plan::Observed& observed;

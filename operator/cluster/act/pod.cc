@@ -1,4 +1,5 @@
 #include "foundation/base/bytes.h"
+#include "operator/access/connection.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/admission.h"
@@ -13,6 +14,8 @@
 #include "operator/model/restore_record.h"
 #include "operator/model/served_spec.h"
 #include "operator/model/timeline.h"
+#include "operator/pki/root_secret.h"
+#include "operator/pki/secret_store.h"
 
 namespace quorate::op::act {
 namespace {
@@ -150,6 +153,15 @@ Json WithPodIdentity(const Context& context, Json pod) {
   return pod;
 }
 
+// The pod records the version of the Secret that was observed, so it is left to the next pass.
+Status PrepareRootSecret(const Context& context, const plan::CreatePod& restore) {
+  if (!TRY(LacksRootSecret(context, restore))) return {};
+  const Json secret =
+      pki::MakeRootSecret(context.desired.cluster, access::NewPassword(context.random));
+  TRY(pki::StoreSecret(context.kube, std::nullopt, secret));
+  return OutOfDate("Secret " + kube::Name(secret) + " has just been created for the restore");
+}
+
 }  // namespace
 
 Status Do(const Context& context, const plan::CreatePod& step) {
@@ -163,6 +175,9 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   Json pod = TRY(MakePodFor(context, chosen));
   pod = TRY(WithPullSecrets(context, std::move(pod)));
   TRY(CheckMemoryLimit(pod));
+  if (step.start == plan::Start::kRestore) {
+    TRY(PrepareRootSecret(context, chosen));
+  }
   TRY(RecordPodSpec(context, *slot, chosen));
   return context.CreateOnce(resources::kPods, WithPodIdentity(context, pod));
 }
@@ -177,6 +192,7 @@ Status Do(const Context& context, const plan::DeletePod& step) {
     plan::CreatePod restore = *step.successor;
     restore.start = plan::Start::kRestore;
     TRY(DryRunNextPod(context, restore, step.uid));
+    TRY(LacksRootSecret(context, restore));  // an unusable one must not stop the members
   }
   const bool updates = step.successor && step.successor->source == plan::PodSource::kCurrent;
   if (updates) TRY(RecordUpdate(context, step));

@@ -16,17 +16,15 @@
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/model/account_record.h"
 #include "operator/model/restore_target.h"
+#include "operator/model/trust.h"
 #include "operator/model/urls.h"
+#include "operator/pki/root_secret.h"
 
 namespace quorate::op::act {
 namespace contract = backup_contract;
 namespace {
 
 using kube::Json;
-
-bool IsInPlace(const plan::Desired& desired) {
-  return desired.history.order || !desired.history.last_restore.restore.empty();
-}
 
 // Clients may know revisions that are newer than the backup. The new cluster starts above them, and
 // its earlier history counts as compacted, so that such a client lists its keys again.
@@ -126,6 +124,10 @@ std::optional<api::EtcdBackupStore> FindSecondStore(const Context& context,
 
 }  // namespace
 
+bool IsInPlace(const plan::Desired& desired) {
+  return desired.history.order || !desired.history.last_restore.restore.empty();
+}
+
 Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
                     const api::EtcdBackupStore& store,
                     const std::optional<api::EtcdBackupStore>& second) {
@@ -143,6 +145,8 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
               .annotations = {{"kubectl.kubernetes.io/default-container", "restore"},
                               {std::string(api::kAnnotationStoreDigest), source.store_digest}}};
   RunAsMember(desired.spec(), job);
+  if (model::RestoredLoginOf(desired.cluster) != model::RestoredLogin::kUnchanged)
+    RequireRootLogin(desired.cluster, job);
   for (const char* field : {"affinity", "topologySpreadConstraints"}) {
     if (member["spec"].contains(field)) job.placement[field] = member["spec"][field];
   }
@@ -175,6 +179,14 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
         {{"name", contract::kDatabaseFormatVariable}, {"value", contract::kQuorateDatabaseFormat}});
   }
   return pod;
+}
+
+Result<bool> LacksRootSecret(const Context& context, const plan::CreatePod& step) {
+  const plan::Desired desired = plan::DesiredForPod(context.desired, context.observed, step);
+  if (model::RestoredLoginOf(desired.cluster) != model::RestoredLogin::kSet) return false;
+  const pki::RootSecret root = TRY(pki::ReadRootSecret(context.kube, desired.cluster));
+  if (!root.problem.empty()) return Error{Code::kInvalidArgument, root.problem};
+  return !root.stored;
 }
 
 Result<Json> MakePodFor(const Context& context, const plan::CreatePod& step) {

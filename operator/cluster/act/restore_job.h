@@ -22,4 +22,11 @@ kube::Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
 // That pod, with its stores as they are now, or else the member's.
 Result<kube::Json> MakePodFor(const Context& context, const plan::CreatePod& step);
 
+// Whether the restore is to set root's password, and the Secret with it does not exist yet.
+// Errors: kInvalidArgument if that Secret cannot be used.
+Result<bool> LacksRootSecret(const Context& context, const plan::CreatePod& step);
+
+// Whether a restore replaces the cluster's data, as opposed to creating the cluster.
+bool IsInPlace(const plan::Desired& desired);
+
 }  // namespace quorate::op::act

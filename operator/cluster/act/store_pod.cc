@@ -197,6 +197,8 @@ void RequireRootLogin(const api::EtcdCluster& cluster, JobSpec& job) {
   if (model::UsesTls(cluster)) return;
   job.environment[contract::kCheckRootPasswordVariable] = "true";
   if (model::LogsInAsRoot(cluster)) job.root_secret = pki::RootSecretName(cluster.meta.name);
+  if (model::RestoredLoginOf(cluster) == model::RestoredLogin::kSet)
+    job.environment[contract::kSetRootPasswordVariable] = "true";
 }
 
 }  // namespace quorate::op::act

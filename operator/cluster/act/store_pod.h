@@ -38,7 +38,7 @@ struct JobSpec {
   // Whether the nodes and the user of `placement` go before those of the store's spec.pod. A
   // restore writes a member's volume, and its test has to reach the store in the same way.
   bool runs_as_member = false;
-  std::optional<std::string> root_secret{};  // whose password a test restore checks
+  std::optional<std::string> root_secret{};  // whose password a restore sets or checks
 };
 
 // The fields of a pod's spec that let it run on the same nodes and with the same settings as the
@@ -52,8 +52,8 @@ kube::Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store);
 // Sets JobSpec::runs_as_member, for members with this spec.
 void RunAsMember(const api::ClusterSpec& spec, JobSpec& job);
 
-// Makes a test restore fail if the operator could not log in to the restored cluster. A quoratectl
-// before 0.6 ignores this.
+// Makes a restore or its test fail if the operator could not log in to the restored cluster, unless
+// the restore can set root's password. A quoratectl of 0.6 only tests, and older ones ignore this.
 void RequireRootLogin(const api::EtcdCluster& cluster, JobSpec& job);
 
 }  // namespace quorate::op::act

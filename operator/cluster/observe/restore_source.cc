@@ -13,6 +13,8 @@
 #include "operator/kube/resource.h"
 #include "operator/model/restore_target.h"
 #include "operator/model/tools_release.h"
+#include "operator/model/trust.h"
+#include "operator/pki/root_secret.h"
 
 namespace quorate::op::observe {
 namespace {
@@ -83,6 +85,15 @@ Status ChooseStore(const std::string& ns, kube::Reader& reader, plan::RestoreSou
   return {};
 }
 
+// A container reads the root Secret only when it starts, and may then wait for days.
+Result<std::string> DigestOfLogin(const api::EtcdCluster& cluster, kube::Reader& reader) {
+  const model::RestoredLogin login = model::RestoredLoginOf(cluster);
+  if (login == model::RestoredLogin::kUnchanged) return std::string();
+  if (login == model::RestoredLogin::kRefused) return std::string("-anonymous");
+  const pki::RootSecret root = TRY(pki::ReadRootSecret(reader, cluster));
+  return "-root" + (root.stored ? kube::ResourceVersion(*root.stored) : "");
+}
+
 }  // namespace
 
 Result<plan::RestoreSource> FindRestoreSource(const api::RestoreSpec& named, const std::string& ns,
@@ -127,6 +138,7 @@ Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube
   if (source.is_store_reached && desired.history.last_restore.restore.empty() &&
       desired.spec().pod != api::ClusterSpec().pod)
     source.store_digest += "-reached";
+  source.store_digest += TRY(DigestOfLogin(desired.cluster, reader));
   source.revision_bump = model::RevisionBumpOf(desired.history.last_restore);
   return source;
 }

@@ -174,10 +174,7 @@ Result<std::string> AuthenticationController::Disable(const api::EtcdCluster& cl
 
 Status AuthenticationController::StoreRootSecret(const api::EtcdCluster& cluster,
                                                  const pki::RootSecret& root, bool enabled) {
-  Json wanted = root.supplied ? *root.stored
-                              : pki::MakeRetainedSecret(
-                                    cluster, pki::RootSecretName(cluster.meta.name),
-                                    {{"username", access::kRoot}, {"password", root.password}});
+  Json wanted = root.supplied ? *root.stored : pki::MakeRootSecret(cluster, root.password);
   wanted["metadata"]["annotations"][kAnnotationOn] = enabled ? cluster.meta.uid : "false";
   return pki::StoreSecret(context_.live, root.stored, wanted);
 }

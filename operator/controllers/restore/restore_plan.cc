@@ -78,8 +78,12 @@ std::string DescribeEffects(const RestoreInput& input) {
   if (const auto& running = input.cluster->status.operation;
       running && running->type == api::OperationType::kMigrate)
     text += " First make sure that the members of the source cluster are stopped for good.";
-  if (model::LogsInAsRoot(*input.cluster))
+  if (model::RestoredLoginOf(*input.cluster) == model::RestoredLogin::kSet &&
+      !input.restore.spec.undo) {
+    text += " Root gets the password in the cluster's root Secret.";
+  } else if (model::LogsInAsRoot(*input.cluster)) {
     text += " The cluster's root Secret must have the password that root had in this data.";
+  }
   if (model::RecordedClusterId(*input.cluster, input.history).empty())
     return text + " The cluster is not serving any data, so no safety backup is taken.";
   if (OutageOf(input)) text += " The cluster has no quorum, so no safety backup is taken.";

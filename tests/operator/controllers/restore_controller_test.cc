@@ -168,6 +168,21 @@ TEST_F(RestoreObjectsTest, WithoutTlsAnotherRootPasswordBlocksTheRestoreUntilItI
   EXPECT_EQ(Status("phase"), "SafetyBackup");
 }
 
+TEST_F(RestoreObjectsTest, TheTestRestoreKnowsThatTheRestoreWillSetTheRootPassword) {
+  PutBackup("monday");
+  Complete("monday");
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
+    cluster["spec"]["version"] = "0.7.0";
+    cluster["spec"]["auth"] = {{"enabled", true}, {"useRootPassword", true}};
+  });
+  PutRestore(Json::object());
+  Run(restores_, "back");
+  EXPECT_THAT(Variables("back-trial"), HasSubstr("QUORATE_SET_ROOT_PASSWORD"));
+  EndPod("back-trial", true, kDone);
+  Run(restores_, "back");
+  EXPECT_THAT(Status("plan"), HasSubstr("Root gets the password"));
+}
+
 TEST_F(RestoreObjectsTest, WithTlsTheTestRestoreNeedsNoPassword) {
   PutBackup("monday");
   Complete("monday");

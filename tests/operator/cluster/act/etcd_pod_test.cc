@@ -8,6 +8,7 @@
 #include "operator/cluster/observe/facts.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/kube_api.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::op::act {
 namespace {
@@ -35,7 +36,7 @@ class EtcdPodTest : public testing::Test {
   Json Make() {
     const auto desired = plan::MakeDesired(cluster_, "registry/quorate");
     EXPECT_TRUE(desired.ok()) << desired.error().message;
-    const Context context{client_,  cert_store_, connect_, clock_, std::chrono::seconds(1),
+    const Context context{client_,  cert_store_, connect_, clock_, random_, std::chrono::seconds(1),
                           *desired, observed_};
     return MakeMemberPod(context,
                          {"a-x1", plan::Start::kExisting, "a-x1=https://a-x1.a-peer.db.svc:2380",
@@ -45,6 +46,7 @@ class EtcdPodTest : public testing::Test {
   static Words ArgsOf(const Json& container) { return container["args"].get<Words>(); }
 
   sim::Clock clock_;
+  sim::Prng random_{1};
   sim::KubeApi api_{clock_, 1};
   kube::Client client_{api_, clock_, {}};
   pki::CertificateStore cert_store_{client_, clock_};

@@ -27,7 +27,7 @@ OperatedCluster::OperatedCluster(std::uint64_t seed, int replicas, api::TlsMode 
       cert_store_(client_, clock),
       observer_(connect ? connect : ConnectorTo(etcd), cert_store_, clock, random_,
                 {.by_pod_ip = false, .operator_namespace = "quorate-system"}),
-      actor_(client_, cert_store_, connect ? connect : ConnectorTo(etcd), clock, {}),
+      actor_(client_, cert_store_, connect ? connect : ConnectorTo(etcd), clock, random_, {}),
       world_(*this),
       events_(client_, clock, {}),
       controller_({client_, client_, clock, events_, "registry/quorate"}, world_, metrics_, {}) {

@@ -133,7 +133,7 @@ class PodRevisionTest : public testing::Test {
       ADD_FAILURE() << desired.error().message;
       return {};
     }
-    const Context context{client_,  cert_store_, connect_, clock_, std::chrono::seconds(1),
+    const Context context{client_,  cert_store_, connect_, clock_, random_, std::chrono::seconds(1),
                           *desired, observed_};
     const plan::CreatePod step{"a-x1y2z", plan::Start::kExisting, "a-x1y2z=http://a", ClusterId{1},
                                "voter"};
@@ -162,6 +162,7 @@ class PodRevisionTest : public testing::Test {
   }
 
   sim::Clock clock_;
+  sim::Prng random_{1};
   sim::KubeApi api_{clock_, 1};
   kube::Client client_{api_, clock_, {}};
   pki::CertificateStore cert_store_{client_, clock_};

@@ -11,6 +11,7 @@
 #include "operator/cluster/act/store_pod.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/kube_api.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::op::act {
 namespace {
@@ -35,7 +36,7 @@ class PodTest : public testing::Test {
 
   Json Make(const plan::CreatePod& step, const std::optional<api::EtcdBackupStore>& store = {},
             const std::optional<api::EtcdBackupStore>& second = {}) {
-    const Context context{client_,  cert_store_, connect_, clock_, std::chrono::seconds(1),
+    const Context context{client_,  cert_store_, connect_, clock_, random_, std::chrono::seconds(1),
                           desired_, observed_};
     return store ? MakeRestorePod(context, step, *store, second) : MakeMemberPod(context, step);
   }
@@ -45,6 +46,7 @@ class PodTest : public testing::Test {
   }
 
   sim::Clock clock_;
+  sim::Prng random_{1};
   sim::KubeApi api_{clock_, 1};
   kube::Client client_{api_, clock_, {}};
   pki::CertificateStore cert_store_{client_, clock_};
