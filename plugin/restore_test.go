@@ -20,6 +20,24 @@ const (
   {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {}}]}`
 )
 
+func TestARebuildSaysWhatBecomesOfALostRootPassword(t *testing.T) {
+	const plain, renewed, needed = "tls: {mode: None}, auth: {enabled: true, useRootPassword: true}", "so root gets a new password", "Create it with the password"
+	for spec, note := range map[string]string{
+		"version: 0.7.0, " + plain:                       renewed,
+		"version: 0.6.0, auth: {enabled: true}":          renewed,
+		"version: 0.6.0, " + plain:                       needed,
+		"version: 0.7.0, image: {tag: v0.6.0}, " + plain: needed,
+	} {
+		api := newFakeAPI(t)
+		api.answer(resolveC, onePoint+"manifests: {items: [{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: c}, spec: {"+spec+"}}]}")
+		api.run("restore c --dry-run", 0, "Secret c-root is missing", note)
+		api.set("secrets/c-root", "{}")
+		if out := api.run("restore c --dry-run", 0); strings.Contains(out, "c-root") {
+			t.Error(out)
+		}
+	}
+}
+
 func TestAClusterIsRebuiltFromTheStoreAfterItsManifestsAreShown(t *testing.T) {
 	api := newFakeAPI(t)
 	api.answer(resolveC, onePoint+storedList)

@@ -138,6 +138,7 @@ func (r *rebuild) fitInto(ctx context.Context, c *client, source string) error {
 	if ca := r.cluster.GetName() + "-ca"; (mode == "" || mode == "SelfSigned") && lacksSecret(ctx, c, ca) {
 		r.note("Secret %s is missing, so the cluster gets a new CA, and clients need new certificates.", ca)
 	}
+	r.checkRootSecret(ctx, c)
 	for _, one := range r.dependents {
 		spec, secret := specOf(one), one.GetName()+"-connection"
 		generated := one.GetKind() == "EtcdUser" && spec["passwordSecretRef"] == nil && spec["clientCertificate"] == nil
@@ -146,6 +147,22 @@ func (r *rebuild) fitInto(ctx context.Context, c *client, source string) error {
 		}
 	}
 	return nil
+}
+
+// checkRootSecret follows RestoredLoginOf in operator/model/trust.h.
+func (r *rebuild) checkRootSecret(ctx context.Context, c *client) {
+	spec, secret := specOf(r.cluster), r.cluster.GetName()+"-root"
+	logsIn := textAt(spec, "tls", "mode") == "None" && mapAt(spec, "auth")["useRootPassword"] == true
+	if (!logsIn && mapAt(spec, "auth")["enabled"] != true) || !lacksSecret(ctx, c, secret) {
+		return
+	}
+	isOld := textAt(spec, "server") == "Etcd" || isOlderRelease(textAt(spec, "version"), "0.7") ||
+		isOlderRelease(strings.TrimPrefix(textAt(spec, "image", "tag"), "v"), "0.7")
+	if logsIn && isOld {
+		r.note("Secret %s is missing. Create it with the password that root has in the backup, or restore with Quorate 0.7 or later.", secret)
+	} else {
+		r.note("Secret %s is missing, so root gets a new password.", secret)
+	}
 }
 
 // A user who may not read Secrets can still restore.
