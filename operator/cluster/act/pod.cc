@@ -153,6 +153,17 @@ Json WithPodIdentity(const Context& context, Json pod) {
   return pod;
 }
 
+// A restore takes a handover for good, and its pod has other containers and settings than the
+// member's. A restore in place has tried that pod before it stopped the members.
+Status DryRunRestoredMember(const Context& context, plan::CreatePod member) {
+  member.start = plan::Start::kRestored;
+  const Json pod = TRY(WithPullSecrets(context, MakeMemberPod(context, member)));
+  TRY(CheckMemoryLimit(pod));
+  const auto asked = context.kube.Create(resources::kPods, pod, {.dry_run = true});
+  if (asked.ok() || kube::IsAlreadyExists(asked.error())) return {};
+  return Annotate(asked.error(), "dry run of the member's pod");
+}
+
 // The pod records the version of the Secret that was observed, so it is left to the next pass.
 Status PrepareRootSecret(const Context& context, const plan::CreatePod& restore) {
   if (!TRY(LacksRootSecret(context, restore))) return {};
@@ -176,6 +187,7 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   pod = TRY(WithPullSecrets(context, std::move(pod)));
   TRY(CheckMemoryLimit(pod));
   if (step.start == plan::Start::kRestore) {
+    if (!IsInPlace(context.desired)) TRY(DryRunRestoredMember(context, chosen));
     TRY(PrepareRootSecret(context, chosen));
   }
   TRY(RecordPodSpec(context, *slot, chosen));

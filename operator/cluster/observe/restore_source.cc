@@ -138,6 +138,9 @@ Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube
   if (source.is_store_reached && desired.history.last_restore.restore.empty() &&
       desired.spec().pod != api::ClusterSpec().pod)
     source.store_digest += "-reached";
+  // A target that waits is created again for another member's pod, which is then tried first.
+  if (!desired.history.order && !bootstrap->handover.empty())
+    source.store_digest += "-" + desired.revision;
   source.store_digest += TRY(DigestOfLogin(desired.cluster, reader));
   source.revision_bump = model::RevisionBumpOf(desired.history.last_restore);
   return source;

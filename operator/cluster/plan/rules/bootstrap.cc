@@ -205,10 +205,13 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
       return kBootstrap.Wait(name, name + " needs a volume",
                              "PVC " + volume->name + " to be bound");
     }
-    return kBootstrap.Act(
-        CreatePod{name, StartOfSeed(seed), name + "=" + PeerUrl(view.desired(), name), ClusterId{},
-                  "learner"},
-        name, name + " is bootstrapping the cluster", {"LatchClusterId once the member responds"});
+    const CreatePod step{name, StartOfSeed(seed), name + "=" + PeerUrl(view.desired(), name),
+                         ClusterId{}, "learner"};
+    Verdict create = kBootstrap.Act(step, name, name + " is bootstrapping the cluster",
+                                    {"LatchClusterId once the member responds"});
+    // A source may be waiting for this cluster. An empty one rides out the brief refusals of a new
+    // namespace, because GitOps tools take Stalled for a failure.
+    return step.start == Start::kNew ? create : WaitIfRefused(view, create);
   }
   if (Verdict restored = FinishRestore(seed)) return restored;
   if (pod->phase == PodPhase::kFailed && !pod->terminating) {

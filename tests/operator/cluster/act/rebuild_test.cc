@@ -61,6 +61,12 @@ class RebuildTest : public testing::Test {
            << restores_.size() << " restores: " << cluster_.Trouble();
   }
   std::string LastRestorePod() const { return restores_.back().pod.dump(); }
+  std::string StalledMessage() {
+    for (const Json& condition : cluster_.Status().value("conditions", Json::array())) {
+      if (condition["type"] == "Stalled") return kube::Text(condition, "/message");
+    }
+    return "";
+  }
 
   struct StartedRestore {
     Json pod;
@@ -125,6 +131,39 @@ TEST_F(RebuildTest, WithTlsTheRestoreNeedsNoRootPassword) {
   Patch(R"({"tls": {"mode": "SelfSigned"}})");
   ASSERT_TRUE(HasStartedRestores(1));
   EXPECT_THAT(LastRestorePod(), Not(HasSubstr("ROOT_PASSWORD")));
+}
+
+class RefusedMemberTest : public RebuildTest {
+ protected:
+  RefusedMemberTest() {
+    AwaitHandover();
+    cluster_.api.SetAdmission([](const kube::Resource& resource, const Json& object) {
+      const bool is_refused =
+          resource == resources::kPods && kube::Find(object, "/spec/containers/1") != nullptr;
+      return is_refused ? "violates PodSecurity" : "";
+    });
+  }
+  void AddSidecar() {
+    Patch(R"({"pod": {"spec": {"containers": [{"name": "sidecar", "image": "own"}]}}})");
+  }
+};
+
+// The restore pod used to leave its receipt, after which neither side of the move served.
+TEST_F(RefusedMemberTest, ATargetTakesNoHandoverUntilKubernetesAcceptsItsMember) {
+  AddSidecar();
+  ASSERT_TRUE(HasStartedRestores(0));
+  EXPECT_THAT(StalledMessage(), HasSubstr("violates PodSecurity"));
+  Patch(R"({"pod": null})");
+  ASSERT_TRUE(HasStartedRestores(1));
+  EXPECT_EQ(StalledMessage(), "");
+}
+
+TEST_F(RefusedMemberTest, ATargetStopsWaitingIfItsMemberChangesAndIsRefused) {
+  ASSERT_TRUE(HasStartedRestores(1));
+  AddSidecar();
+  ASSERT_TRUE(HasStartedRestores(1));
+  EXPECT_THAT(cluster_.MemberNames(), testing::IsEmpty());
+  EXPECT_THAT(StalledMessage(), HasSubstr("violates PodSecurity"));
 }
 
 }  // namespace
