@@ -41,12 +41,16 @@ Result<Closing> ParseClosing(std::string_view json) {
 std::string FormatHandoverState(const HandoverState& state) {
   nlohmann::json json = state;
   json[kOkField] = true;
+  if (state.probes) json["probes"] = *state.probes;
   return DumpJson(json) + "\n";
 }
 
 Result<HandoverState> ParseHandoverState(std::string_view report) {
   try {
-    return ParseJson(report).get<HandoverState>();
+    const nlohmann::json json = ParseJson(report);
+    auto state = json.get<HandoverState>();
+    if (json.contains("probes")) json["probes"].get_to(state.probes.emplace());
+    return state;
   } catch (const nlohmann::json::exception& problem) {
     return Error{Code::kInvalidArgument, std::string("invalid report: ") + problem.what()};
   }

@@ -7,12 +7,14 @@
 //   handover [--withdraw]       <->  withdrawal, receipt    <->
 //
 // The target stores its receipt and then looks for a withdrawal. The source stores its withdrawal
-// and then looks for a receipt. So at least one of them sees the other.
+// and then looks for a receipt. So at least one of them sees the other, if each can read the
+// other's writes. Their probes show that they can (0.7 and later).
 //
 // Thread: constants and pure functions.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,9 +38,12 @@ inline constexpr const char* kCloseCommand = "close";
 inline constexpr const char* kClosingVariable = "QUORATE_CLOSING";
 inline constexpr int kCloseWaitSeconds = 30;
 
-// `handover NAMESPACE/NAME HANDOVER [--withdraw]` reports a HandoverState.
+// `handover NAMESPACE/NAME HANDOVER [--withdraw] [--probe=SIDE]` reports a HandoverState.
 inline constexpr const char* kHandoverCommand = "handover";
 inline constexpr const char* kWithdrawFlag = "withdraw";
+inline constexpr const char* kProbeFlag = "probe";
+inline constexpr const char* kSourceSide = "source";
+inline constexpr const char* kTargetSide = "target";
 
 // The data has moved to another cluster, so restoring it would let two clusters accept writes.
 inline constexpr const char* kReasonHandedOver = "HandedOver";
@@ -67,6 +72,8 @@ struct HandoverState {
   std::int64_t revision = 0;  // 0 until the source has offered its data
   bool withdrawn = false;
   std::vector<HandoverReceipt> receipts{};
+  // The sides whose probe the store has; nullopt: they were not read, as by release 0.6.
+  std::optional<std::vector<std::string>> probes{};
 
   bool operator==(const HandoverState&) const = default;
 };

@@ -150,6 +150,25 @@ Status HandoverRecords::CheckAccess() const {
   return {};
 }
 
+Status HandoverRecords::StoreProbe(const std::string& side, const std::string& time) const {
+  if (side != backup_contract::kSourceSide && side != backup_contract::kTargetSide)
+    return failure::BadArguments("a probe is of the source or the target, not \"" + side + "\"");
+  const std::string key = KeyOf("probe-" + side);
+  const nlohmann::json json = {{"time", time}};
+  return store_->Head(key).ok() ? Status() : PutOnce(*store_, key, DumpJson(json) + "\n");
+}
+
+// It lists them, because that is also how each side finds the other's records.
+Result<std::vector<std::string>> HandoverRecords::ReadProbes() const {
+  const auto objects = TRY(store_->List(HandoversPrefix(name_) + handover_ + ".probe-"));
+  std::vector<std::string> sides;
+  for (const std::string side : {backup_contract::kSourceSide, backup_contract::kTargetSide}) {
+    if (std::ranges::count(objects, KeyOf("probe-" + side), &objectstore::ObjectInfo::key) > 0)
+      sides.push_back(side);
+  }
+  return sides;
+}
+
 Status HandoverRecords::CheckUnused() const {
   const Handover handover = TRY(Read());
   if (handover.offer_is_damaged || handover.state != backup_contract::HandoverState())

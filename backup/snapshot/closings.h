@@ -56,6 +56,11 @@ class HandoverRecords {
   Result<Handover> Read() const;
   // Whether the credentials can write and read records.
   Status CheckAccess() const;
+  // A probe shows the other side of the move that it can read what this one writes.
+  // Errors: kInvalidArgument for `side`.
+  Status StoreProbe(const std::string& side, const std::string& time) const;
+  // Returns the sides that have stored one.
+  Result<std::vector<std::string>> ReadProbes() const;
 
   // For the source. The first two fail if another state has used the handover's name.
   Status CheckUnused() const;

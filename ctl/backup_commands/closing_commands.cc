@@ -41,15 +41,22 @@ Status RecordClosing(BackupRun& run, cli::Session& session, const BackupFlags& f
   return {};
 }
 
+struct HandoverFlags {
+  bool withdraws = false;
+  std::string probe;
+};
+
 // Returns the report.
 Result<std::string> PrintHandover(BackupRun& run, cli::Session& session, const BackupFlags& flags,
-                                  bool withdraws) {
+                                  const HandoverFlags& own) {
   if (flags.words.size() != 2)
     return backup::failure::BadArguments("expected two arguments: NAMESPACE/NAME HANDOVER");
   const auto store = TRY(run.OpenStore());
   const auto records = TRY(HandoverRecords::Open(*store, FolderOf(flags), flags.words[1]));
-  const auto handover = TRY(withdraws ? records.Withdraw(RecordTime(session)) : records.Read());
-  const backup_contract::HandoverState& state = handover.state;
+  if (!own.probe.empty()) TRY(records.StoreProbe(own.probe, RecordTime(session)));
+  const auto handover = TRY(own.withdraws ? records.Withdraw(RecordTime(session)) : records.Read());
+  backup_contract::HandoverState state = handover.state;
+  state.probes = TRY(records.ReadProbes());
   std::string report = backup_contract::FormatHandoverState(state);
   if (session.style().format == output::Format::kJson) {
     session.out() << report;
@@ -63,7 +70,15 @@ Result<std::string> PrintHandover(BackupRun& run, cli::Session& session, const B
   for (const backup_contract::HandoverReceipt& receipt : state.receipts)
     session.out() << "Taken by " << receipt.folder << " at " << receipt.time << "\n";
   if (state.withdrawn) session.out() << "Withdrawn\n";
+  for (const std::string& side : *state.probes) session.out() << "Probed by the " << side << "\n";
   return report;
+}
+
+// A missing probe only adds a warning at the source, and the restore checks its access by itself.
+void LeaveProbeOfTarget(const HandoverRecords& records, const cli::Session& session) {
+  const auto handover = records.Read();
+  if (handover.ok() && (handover->state.withdrawn || !handover->state.receipts.empty())) return;
+  static_cast<void>(records.StoreProbe(backup_contract::kTargetSide, RecordTime(session)).ok());
 }
 
 }  // namespace
@@ -87,20 +102,23 @@ cli::Command CloseCommand(const std::shared_ptr<BackupFlags>& flags) {
 }
 
 cli::Command HandoverCommand(const std::shared_ptr<BackupFlags>& flags) {
-  const auto withdraws = std::make_shared<bool>(false);
+  const auto own = std::make_shared<HandoverFlags>();
   cli::Command handover{.name = backup_contract::kHandoverCommand,
                         .arguments = "<namespace/name> <handover>",
                         .summary = "Shows whether the data of a move has been offered and taken",
                         .words = &flags->words,
                         .no_abbreviation = true};
-  handover.flags.push_back({backup_contract::kWithdrawFlag, withdraws.get(),
+  handover.flags.push_back({backup_contract::kWithdrawFlag, &own->withdraws,
                             "first withdraw the handover, permanently"});
+  handover.flags.push_back({backup_contract::kProbeFlag, &own->probe,
+                            "first store a probe of this side of the move: source or target"});
   handover.details =
       "The first argument names the source of the move. If --withdraw shows no cluster that has\n"
-      "taken the handover, none ever will, and it is safe to reopen the source.";
-  handover.run = [flags, withdraws](cli::Session& session) {
+      "taken the handover, none ever will, and it is safe to reopen the source. That holds only\n"
+      "while the store still has the offer, and shows the target's probe.";
+  handover.run = [flags, own](cli::Session& session) {
     BackupRun run(session, *flags);
-    const auto report = PrintHandover(run, session, *flags, *withdraws);
+    const auto report = PrintHandover(run, session, *flags, *own);
     return report.ok() ? run.Done(*report) : run.Failed(report.error());
   };
   return handover;
@@ -124,9 +142,10 @@ Result<Source> FindHandoverSource(BackupRun& run, cli::Session& session, const F
       [&](const std::string& line) { session.err() << line << "\n"
                                                    << std::flush; }};
   found.store->WaitBy(request.wait);
+  const auto records = TRY(HandoverRecords::Open(*found.store, name, request.handover));
+  LeaveProbeOfTarget(records, session);
   auto taken = TRY(backup::restore::AwaitHandover(*found.store, request, options));
   if (!taken.needs_receipt) return std::move(taken.source);
-  const auto records = TRY(HandoverRecords::Open(*found.store, name, request.handover));
   restore.before_completion = [&session, records,
                                folder](const backup::offline::Restored&) -> Status {
     if (session.Interrupted()) {

@@ -177,6 +177,19 @@ TEST_F(HandoverTest, ATargetWaitsForASourceThatHasNoBackupYet) {
   EXPECT_EQ(Withdraw().receipts.at(0).folder, target.folder());
 }
 
+TEST_F(HandoverTest, ATargetLeavesAProbeBeforeItWaitsWhichDoesNotUseUpTheName) {
+  EXPECT_THAT(Command({"handover", "a/db", "x"}), HasSubstr(R"("probes":[])"));
+  EXPECT_THAT(Restore(NewSite("b")), HasSubstr("interrupted while waiting"));
+  ASSERT_THAT(Command({"handover", "a/db", "x"}), HasSubstr(R"("probes":["target"])"));
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_THAT(Command({"handover", "a/db", "x", "--probe=source"}),
+                HasSubstr(R"("probes":["source","target"])"));
+  }
+  EXPECT_THAT(Command({"handover", "a/db", "y"}), HasSubstr(R"("probes":[])"));
+  EXPECT_THAT(Command({"handover", "a/db", "x", "--probe=../x"}), FailsWith("InvalidArguments"));
+  EXPECT_TRUE(snapshot::HandoverRecords::Open(store_, "a/db", "x")->CheckUnused().ok());
+}
+
 TEST_F(HandoverTest, ATargetChecksItsKeyAndTheStoreBeforeItWaits) {
   key_ = codec::SealKey{"k", std::string(codec::kSealKeyBytes, 'k')};
   Back(source_);
