@@ -167,8 +167,10 @@ void Drill::AbortHandover(bool target_first, std::uint64_t after_seconds) {
     const Json choice = FindReopenChoice(*site_);
     is_taken = choice.contains("side");
     const std::string id = kube::Text(choice, "/id");
-    if (!id.empty() && !choice.contains("risks") &&
-        id != kube::Annotation(scene().Cluster(), kApprove)) {
+    // The source warns if no target has written to the store, but the user knows that there is
+    // none.
+    const bool is_safe = !target_first || !choice.contains("risks");
+    if (!id.empty() && is_safe && id != kube::Annotation(scene().Cluster(), kApprove)) {
       Count("choice: Reopen");
       scene().Annotate(kApprove, id);
     }
