@@ -72,6 +72,10 @@ constexpr auto kConcerns = std::to_array<ConcernRow>({
      "Both clusters will accept writes unless you delete the target first, and the target's writes "
      "do not come back: ",
      " took the data at "},
+    {Concern::kReceiptMayBeMissing, Risk::kTwoWriters,
+     "Both clusters may accept writes unless you delete the target first. It may have taken the "
+     "data, because EtcdBackupStore ",
+     " "},
     {Concern::kTargetMayHaveData, Risk::kTwoWriters,
      "The offer cannot be withdrawn, so both clusters may accept writes unless you delete the "
      "target first"},

@@ -40,6 +40,7 @@ enum class Concern : std::uint8_t {
   kMigrationSourceExists,
   kHandedOver,
   kTargetHasData,
+  kReceiptMayBeMissing,
   kTargetMayHaveData,
 };
 

@@ -10,6 +10,23 @@
 #include "operator/model/tools_release.h"
 
 namespace quorate::op::plan {
+namespace {
+
+// Why a store without a receipt does not show that no cluster has taken the offer; nullopt: it
+// does.
+std::optional<std::string> WhyReceiptMayBeMissing(const model::Closing& closing,
+                                                  const backup_contract::HandoverState& state) {
+  if (!state.receipts.empty()) return std::nullopt;
+  if (state.revision == 0) {
+    if (closing.stored != true) return std::nullopt;  // nothing has been offered yet
+    return "no longer has the offer, and may have lost the receipt too";
+  }
+  if (!state.probes || std::ranges::count(*state.probes, backup_contract::kTargetSide) > 0)
+    return std::nullopt;
+  return "shows no write of a target: either none has started, or it uses a replica of the bucket";
+}
+
+}  // namespace
 
 bool CanClose(const View& view) {
   if (!model::HasToolsOf(view.spec(), model::kClosingRelease)) return false;
@@ -74,6 +91,10 @@ api::Choice ReopenChoice(const View& view, const HandoverAnswer& answer) {
       terms += " " + receipt.folder;
       reopen.choice.side = receipt.folder;
       reopen.Add(Concern::kTargetHasData, receipt.folder, receipt.time);
+    }
+    if (const auto why = WhyReceiptMayBeMissing(closing, *answer.state)) {
+      terms += " unproven";
+      reopen.Add(Concern::kReceiptMayBeMissing, closing.store, *why);
     }
   } else {
     terms += " unknown";

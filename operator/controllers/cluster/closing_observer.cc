@@ -34,6 +34,11 @@ std::chrono::seconds GrowingPause(const plan::View& view, std::chrono::seconds f
                                           std::chrono::minutes(10));
 }
 
+// An answer from before the offer was stored would look as if the store had lost the offer.
+const char* StageOf(const model::Closing& closing) {
+  return closing.stored == true ? " stored" : "";
+}
+
 ClosingJob StateOfJob(const std::string& store, const backup::Job& job, api::Time now) {
   if (job.As<backup::JobSucceeded>()) return {store, ClosingJob::State::kDone};
   if (const auto* failed = job.As<backup::JobFailed>())
@@ -134,7 +139,7 @@ Result<std::optional<plan::HandoverAnswer>> ClosingObserver::AskAboutHandover(
     const plan::View& view, PodNames& needed) {
   const model::Closing& closing = *plan::ClosingOf(view);
   LastAnswer* const last = &RememberedFor(view).handover;
-  const std::string subject = view.desired().uid() + " " + closing.handover;
+  const std::string subject = view.desired().uid() + " " + closing.handover + StageOf(closing);
   if (last->subject != subject) *last = {subject};
   std::optional<plan::HandoverAnswer>& answer = last->answer;
   const bool withdraws = answer && plan::IsApproved(view, plan::ReopenChoice(view, *answer).id);
@@ -169,8 +174,9 @@ Result<backup::Job> ClosingObserver::Run(const plan::View& view, const std::stri
       {ToHex(view.cluster_id().value), model::CurrentTimelineId(view.desired().history),
        closing.revision, api::FormatTime(closing.time), closing.handover,
        has_backup ? closing.backup : ""});
-  const std::string name = cluster.meta.name + "-" + command.front() + "-" +
-                           api::ShortHash(store + input + strings::Join(command, " "));
+  const std::string name =
+      cluster.meta.name + "-" + command.front() + "-" +
+      api::ShortHash(store + input + strings::Join(command, " ") + StageOf(closing));
   needed.insert(name);
   backup::Job job = TRY(jobs_.Find(cluster.meta, name));
   if (!job.As<backup::JobAbsent>()) return job;

@@ -58,14 +58,17 @@ start_journal new orders "$CLIENT"
 tell "--- an abort before the source has stopped, with only the role edit"
 for site in old new; do at $site; kn create rolebinding editor --clusterrole=edit --user=editor >/dev/null; done
 refuses "a move over the trial's writes" 'needs a decision' "${MOVE[@]}" --as editor
-"${MOVE[@]}" --as editor --abort
+page abort -e 's/--abort/& --as editor/'
 not_found object etcdclusters/orders || fail "the target still exists"
 
-tell "--- an abort after the source has offered its data"
+tell "--- an abort after the source has offered its data, of which no target has heard"
 at old
 patch_orders '{"handover": {"name": "too-early", "storeRef": {"name": "offsite"}}}'
 wait_for "the source has handed over" 150 holds '.status | .history.position.closing.stored and .phase == "Hibernated"'
-page abort
+refuses "an abort without a target" 'shows no write of a target' "${MOVE[@]}" --abort
+patch_orders '{"handover": null}'
+stays_stopped
+quorate approve orders --yes --timeout=2m --choice "$(offered '.[0].id')"
 serves old
 
 tell "--- the command is interrupted, and resumes"

@@ -33,9 +33,15 @@ class PlannedStopTest : public testing::Test {
     if (store_is_down_) return {1, R"({"reason": "StoreUnreachable", "message": "no route"})"};
     const std::string command = kube::Text(pod, "/spec/containers/0/command/2");
     if (command == "resolve") return {0, backup_contract::FormatResolution(source_)};
-    if (command == "close") ++closings_;
+    if (command == "close" && refuses_closing_) return {1, R"({"reason": "StoreFull"})"};
+    if (command == "close") {
+      ++closings_;
+      handover_.revision = ClosedRevision();
+    }
     if (pod.dump().find("--withdraw") != std::string::npos) handover_.withdrawn = true;
-    return {0, backup_contract::FormatHandoverState(handover_)};
+    Json report = Json::parse(backup_contract::FormatHandoverState(handover_));
+    if (probes_) report["probes"] = *probes_;
+    return {0, report.dump()};
   }
 
   void Patch(const Json& patch) {
@@ -107,7 +113,9 @@ class PlannedStopTest : public testing::Test {
   OperatedCluster cluster_{1};
   backup_contract::HandoverState handover_;
   backup_contract::Resolution source_;
+  std::optional<std::vector<std::string>> probes_;  // nullopt: as quoratectl 0.6 reports
   bool store_is_down_ = false;
+  bool refuses_closing_ = false;
   int closings_ = 0;
 };
 
@@ -199,6 +207,57 @@ TEST_F(PlannedStopTest, AnApprovalToReopenLapsesIfTheTargetTakesTheDataFirst) {
   Approve();
   ASSERT_TRUE(Reaches("Ready"));
   EXPECT_FALSE(cluster_.etcd.closed());
+}
+
+// An expiry rule had deleted the offer and the receipt, and Reopen had no warning.
+TEST_F(PlannedStopTest, ASourceThatCannotFindItsOfferWarnsOfTwoWriters) {
+  Begin();
+  HandOver();
+  Patch({{"handover", nullptr}});
+  ASSERT_TRUE(Offers("Reopen"));
+  handover_ = {};
+  Approve();
+  Pass(60);
+  EXPECT_EQ(Field("/choices/0/risks/0"), "TwoWriters");
+  EXPECT_THAT(Field("/choices/0/warning"), HasSubstr("no longer has the offer"));
+  EXPECT_THAT(cluster_.MemberNames(), testing::IsEmpty());
+  Approve();
+  EXPECT_TRUE(Reaches("Ready"));
+}
+
+// The bucket was replicated only to the target, so its receipt never reached the source.
+TEST_F(PlannedStopTest, ASourceThatHasSeenNoWriteOfATargetWarnsOfTwoWriters) {
+  Begin();
+  HandOver();
+  probes_ = {{"source"}};
+  Patch({{"handover", nullptr}});
+  ASSERT_TRUE(Offers("Reopen"));
+  EXPECT_EQ(Field("/choices/0/risks/0"), "TwoWriters");
+  probes_->emplace_back("target");
+  Pass(60);
+  EXPECT_EQ(Field("/choices/0/risks/0"), "");
+}
+
+TEST_F(PlannedStopTest, AnAbortBeforeTheOfferIsStoredHasNoWarning) {
+  Begin();
+  refuses_closing_ = true;
+  probes_.emplace();
+  Patch(Json::parse(R"({"handover": {"name": "spring", "storeRef": {"name": "s"}}})"));
+  RunBackup("a-handover", "Completed", "Completed");
+  ASSERT_TRUE(Until([&] { return cluster_.MemberNames().empty(); }));
+  Patch({{"handover", nullptr}});
+  ASSERT_TRUE(Offers("Reopen"));
+  EXPECT_EQ(Field("/choices/0/risks/0"), "");
+  // If the offer is stored after all, the earlier answer does not mean that it has been deleted.
+  refuses_closing_ = false;
+  probes_ = {{"target"}};
+  for (int i = 0; i < 60; ++i) {
+    cluster_.Pass();
+    ASSERT_EQ(Field("/choices/0/risks/0"), "");
+  }
+  EXPECT_EQ(closings_, 1);
+  Approve();
+  EXPECT_TRUE(Reaches("Ready"));
 }
 
 TEST_F(PlannedStopTest, AClusterThatIsCreatedOnHandedOverVolumesStaysStopped) {
