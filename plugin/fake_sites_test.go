@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -35,6 +36,10 @@ type fakeSite struct {
 	restoreState          string // of the container restore
 	restoresInMember      bool   // it is an init container
 	isSlow, isOld, isBare bool   // its restore does not finish; its operator is of 0.5; its store has no backups
+	lacksProbes           bool   // its operator is of 0.6
+	seesOnlyOwnWrites     bool   // the bucket is not replicated to this site
+	refusesMember         bool
+	probes                []string // that it has written
 }
 
 const (
@@ -112,6 +117,8 @@ func (at *fakeSite) reconcile() {
 		setStatus("{history: {position: {received: %s}}}", awaited)
 	case c.awaitsHandover() && handovers[awaited] == "offered" && !at.isSlow:
 		handovers[awaited] = "received"
+	case c.awaitsHandover() && at.refusesMember:
+		setStatus(`{message: violates PodSecurity, conditions: [{type: Stalled, status: "True"}]}`)
 	case c.awaitsHandover() && !at.restoresInMember:
 		at.patch("pods/c-1", podMetadata("c-1", "backup")+"status: {containerStatuses: [{name: restore, state: {"+at.restoreState+"}}]}")
 	case c.awaitsHandover():
@@ -149,8 +156,17 @@ func (at *fakeSite) answerQuery(annotations map[string]any) {
 	case at.isOld:
 	case at.all.handovers[words[2]] == "received":
 		at.answer(query, "receipts: [{folder: db/c/u}]")
-	default:
+	case at.lacksProbes && len(words) == 4:
 		at.answer(query, "receipts: []")
+	case !at.lacksProbes:
+		if side, isProbe := strings.CutPrefix(words[len(words)-1], "--probe="); isProbe {
+			at.probes = append(at.probes, side)
+		}
+		seen := at.probes
+		if !at.seesOnlyOwnWrites {
+			seen = slices.Concat(at.all.a.probes, at.all.b.probes)
+		}
+		at.answer(query, "{receipts: [], probes: ["+strings.Join(seen, ", ")+"]}")
 	}
 	at.startQuery(map[string]string{listAnnotation: textAt(annotations, listAnnotation), queryAnnotation: textAt(annotations, queryAnnotation)})
 }

@@ -139,7 +139,10 @@ func (m *move) checkSharedStore(ctx context.Context) error {
 	if m.source.isHandingOver() {
 		return nil // writes have ended, and the restore itself is the quickest check
 	}
-	known, err := m.resolve(ctx, m.from.client, ours, m.source.folder(), nil, m.timeout)
+	if err := m.exchangeProbes(ctx, ours, theirs); err != nil {
+		return err
+	}
+	known, err := m.resolve(ctx, m.from.client, ours.store, m.source.folder(), nil, m.timeout)
 	if err != nil {
 		return err
 	}
@@ -151,7 +154,7 @@ func (m *move) checkSharedStore(ctx context.Context) error {
 			return err
 		}
 	}
-	seen, err := m.resolve(ctx, m.to.client, theirs, m.source.folder(), nil, m.timeout)
+	seen, err := m.resolve(ctx, m.to.client, theirs.store, m.source.folder(), nil, m.timeout)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", m.to, err)
@@ -163,20 +166,50 @@ func (m *move) checkSharedStore(ctx context.Context) error {
 	return nil
 }
 
+// siteStore is the store of the move, as one site reaches it.
+type siteStore struct {
+	site      site
+	store     *store
+	hasProbes bool // the operator is of 0.7 or later
+}
+
+// exchangeProbes finds a bucket that is replicated in one direction or with a delay, where a side could miss the other's
+// receipt or withdrawal.
+func (m *move) exchangeProbes(ctx context.Context, source, target siteStore) error {
+	if !source.hasProbes || !target.hasProbes {
+		fmt.Fprintln(m.out, "Not checked, because it needs operators of 0.7 or later: that the source sees what the target writes to the store.")
+		return nil
+	}
+	for _, step := range []struct {
+		at             siteStore
+		side, expected string
+	}{{source, "source", "source"}, {target, "target", "source"}, {source, "source", "target"}} {
+		state, err := m.readHandover(ctx, step.at.site.client, step.at.store, m.sourcePath(), m.handover, m.timeout, "--probe="+step.side)
+		if err != nil {
+			return fmt.Errorf("%s: %w", step.at.site, err)
+		}
+		if !slices.Contains(state.Probes, step.expected) {
+			return fmt.Errorf("EtcdBackupStore %s in %s does not see what the %s writes; give both sides the same bucket, and not a replica",
+				m.storeName, step.at.site, step.expected)
+		}
+	}
+	return nil
+}
+
 // askAboutHandover also finds an operator of 0.5 or earlier, which refuses this query and would ignore the fields of a move.
-func (m *move) askAboutHandover(ctx context.Context, at site) (*store, error) {
+func (m *move) askAboutHandover(ctx context.Context, at site) (siteStore, error) {
 	found, err := m.awaitStoreCheck(ctx, at)
 	if err != nil {
-		return nil, err
+		return siteStore{}, err
 	}
-	receipts, err := m.findReceipts(ctx, at.client, found, m.sourcePath(), m.handover, m.timeout)
+	state, err := m.readHandover(ctx, at.client, found, m.sourcePath(), m.handover, m.timeout)
 	if err != nil {
-		return nil, fmt.Errorf("%s needs an operator of 0.6 or later that can read the store: %w", at, err)
+		return siteStore{}, fmt.Errorf("%s needs an operator of 0.6 or later that can read the store: %w", at, err)
 	}
-	if len(receipts) > 0 && at == m.from {
-		return nil, fmt.Errorf("the cluster has already moved to %s; move or restore that one", receipts[0])
+	if len(state.Receipts) > 0 && at == m.from {
+		return siteStore{}, fmt.Errorf("the cluster has already moved to %s; move or restore that one", state.Receipts[0].Folder)
 	}
-	return found, nil
+	return siteStore{at, found, state.Probes != nil}, nil
 }
 
 // awaitStoreCheck waits for the operator's own check, whose result may be older than the Secrets. An operator that does not

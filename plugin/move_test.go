@@ -44,6 +44,13 @@ func TestAMoveAlsoWaitsForARestoreInAnInitContainer(t *testing.T) {
 	all.onlyServing(all.b)
 }
 
+func TestAMoveSaysWhatAnOlderOperatorCannotCheck(t *testing.T) {
+	all := newFakeSites(t)
+	all.b.lacksProbes = true
+	all.a.run(moveThere, 0, "Not checked, because it needs operators of 0.7")
+	all.onlyServing(all.b)
+}
+
 func TestAMoveNamesEverythingThatIsMissing(t *testing.T) {
 	all := newFakeSites(t)
 	a, b := all.a, all.b
@@ -81,10 +88,13 @@ func TestRoomIsCountedOnlyOnNodesThatMembersMayUse(t *testing.T) {
 
 func TestTheSourceKeepsServingIfTheTargetCannotTakeOver(t *testing.T) {
 	for message, spoil := range map[string]func(a, b *fakeSite){
-		"namespace db needs an operator of 0.6": func(a, _ *fakeSite) { a.isOld = true },
-		"context b needs an operator of 0.6":    func(_, b *fakeSite) { b.isOld = true },
-		"does not have the source's backups":    func(_, b *fakeSite) { b.isBare = true },
-		"cannot pull its image: denied":         func(_, b *fakeSite) { b.restoreState = "waiting: {reason: ImagePullBackOff, message: denied}" },
+		"namespace db needs an operator of 0.6":  func(a, _ *fakeSite) { a.isOld = true },
+		"context b needs an operator of 0.6":     func(_, b *fakeSite) { b.isOld = true },
+		"does not have the source's backups":     func(_, b *fakeSite) { b.isBare = true },
+		"does not see what the source writes":    func(_, b *fakeSite) { b.seesOnlyOwnWrites = true },
+		"does not see what the target writes":    func(a, _ *fakeSite) { a.seesOnlyOwnWrites = true },
+		"needs you to act: violates PodSecurity": func(_, b *fakeSite) { b.refusesMember = true },
+		"cannot pull its image: denied":          func(_, b *fakeSite) { b.restoreState = "waiting: {reason: ImagePullBackOff, message: denied}" },
 		"cannot be used: read-only": func(_, b *fakeSite) {
 			b.then("unused/x", "{}")
 			b.then("etcdbackupstores/s", `status: {conditions: [{type: Writable, status: "False", message: read-only}]}`)

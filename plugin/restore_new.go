@@ -125,23 +125,23 @@ func (s *session) followMove(ctx context.Context, c *client, plan *rebuild, sour
 	if err != nil {
 		return err
 	}
-	receipts, err := s.findReceipts(ctx, c, from, source.folder, found.Handover, o.timeout)
+	state, err := s.readHandover(ctx, c, from, source.folder, found.Handover, o.timeout)
 	has := func(name string) bool {
-		return slices.ContainsFunc(receipts, func(folder string) bool { return folderAbove(folder) == name })
+		return slices.ContainsFunc(state.Receipts, func(one handoverReceipt) bool { return folderAbove(one.Folder) == name })
 	}
 	switch {
 	case err != nil:
 		return err
-	case has(own) || (len(receipts) == 0 && own == source.folder):
+	case has(own) || (len(state.Receipts) == 0 && own == source.folder):
 		mapAt(specOf(plan.cluster), "bootstrap")["handover"] = found.Handover
 		plan.note("Warning: %s was handed over as %s, and this cluster takes the place of that move's target. "+
 			"If the target still runs, both accept writes.", source.folder, found.Handover)
-	case len(receipts) == 0:
+	case len(state.Receipts) == 0:
 		return fmt.Errorf("%s has offered its data as %s, and no cluster has taken it; finish the move, or restore a copy with --path %s",
 			source.folder, found.Handover, found.Folder)
 	case !has(source.folder):
 		return fmt.Errorf("%s has moved to %s; restore that cluster with --path %[2]s, or the state before the move with --path %s",
-			source.folder, folderAbove(receipts[0]), found.Folder)
+			source.folder, folderAbove(state.Receipts[0].Folder), found.Folder)
 	}
 	return nil
 }

@@ -189,18 +189,21 @@ func (s *session) awaitUpload(ctx context.Context, of *cluster) bool {
 	return sleep(ctx, wait)
 }
 
-// findReceipts returns the folders of the clusters that have taken a handover of the source, which is NAMESPACE/NAME.
-func (s *session) findReceipts(ctx context.Context, c *client, in *store, source, handover string, timeout time.Duration) (folders []string, err error) {
-	answer, err := s.queryStore(ctx, c, in, timeout, "handover", source, handover, "--write-out=json")
-	if err != nil {
-		return nil, err
+// handoverState is HandoverState of backup/contract/closing.h.
+type handoverState struct {
+	Receipts []handoverReceipt
+	Probes   []string // nil before 0.7.0
+}
+
+type handoverReceipt struct{ Folder string }
+
+// readHandover returns what the store has of a handover of the source, which is NAMESPACE/NAME.
+func (s *session) readHandover(ctx context.Context, c *client, in *store, source, handover string, timeout time.Duration, flags ...string) (state handoverState, err error) {
+	answer, err := s.queryStore(ctx, c, in, timeout, append([]string{"handover", source, handover, "--write-out=json"}, flags...)...)
+	if err == nil {
+		err = answer.decode(&state)
 	}
-	var state struct{ Receipts []struct{ Folder string } }
-	err = answer.decode(&state)
-	for _, receipt := range state.Receipts {
-		folders = append(folders, receipt.Folder)
-	}
-	return folders, err
+	return state, err
 }
 
 func folderAbove(location string) string {

@@ -28,7 +28,8 @@ bool IsQueryFlag(const std::string& command, const std::string& word) {
       std::to_array<std::string_view>({"--write-out=", "--prefix=", "--since=", "--until=",
                                        "--deletions=", "--limit=", "--names="});
   const auto starts = [&](std::string_view flag) { return word.starts_with(flag); };
-  if (command == backup_contract::kHandoverCommand) return starts("--write-out=");
+  if (command == backup_contract::kHandoverCommand)
+    return starts("--write-out=") || starts("--probe=");
   if (command != kChangesCommand) return std::ranges::any_of(kOfResolve, starts);
   return word == "--deletions" || std::ranges::any_of(kOfChanges, starts);
 }

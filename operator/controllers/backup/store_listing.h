@@ -36,7 +36,7 @@ void RefuseListing(runtime::EventRecorder& events, api::EtcdBackupStore& store,
                    const std::string& reason);
 
 // Completes `job`, which is from JobRunner::MakeSpec(), for the open request.
-// Errors: kInvalidArgument, if the query is not an allowed read-only command.
+// Errors: kInvalidArgument, if the query is not allowed. Only the probe of a move may write.
 Result<JobSpec> MakeListingJob(JobSpec job);
 
 // Removes the request from the store.

@@ -151,6 +151,16 @@ TEST_F(StoreCheckTest, AQueryRunsOnlyReadingCommandsWithTheirOwnFlags) {
       "true");
 }
 
+TEST_F(StoreCheckTest, AQueryMayWriteTheProbeOfAMove) {
+  RequestListing("1");
+  api_.Mutate(resources::kEtcdBackupStores, {"default", "s"}, [&](Json& store) {
+    store["metadata"]["annotations"]["quorate.dev/query"] =
+        R"(["handover","default/a","x","--probe=target"])";
+  });
+  Look();
+  EXPECT_NE(CommandOf("s-list").find("--probe=target"), std::string::npos);
+}
+
 // Makes every reconcile seem slow, as a busy API server does.
 class SlowClock final : public io::Clock {
  public:
