@@ -71,12 +71,22 @@ bool IsOfCurrentTimeline(const EtcdBackup& backup, const api::EtcdCluster& clust
   return !status.completion_time || status.completion_time > model::BranchTimeOf(cluster);
 }
 
-std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
+bool IsActive(const api::EtcdBackupSchedule& schedule) {
+  return !schedule.spec.suspend && !schedule.meta.deleted;
+}
+
+std::optional<api::LocalRef> StoreForBase(const BaseBackupInput& input,
                                           const std::vector<EtcdBackup>& newest_first) {
+  const api::EtcdCluster& cluster = input.cluster;
   if (cluster.spec.archive) return cluster.spec.archive->store_ref;
   const auto newest = std::ranges::find_if(newest_first, MayBeRestored);
-  if (newest == newest_first.end()) return std::nullopt;
-  return newest->spec.store_ref;
+  if (newest != newest_first.end()) return newest->spec.store_ref;
+  const auto schedule = std::ranges::find_if(input.schedules, IsActive);
+  if (schedule != input.schedules.end()) return schedule->spec.store_ref;
+  // Otherwise a moved cluster would have only the final backup in the folder of its source.
+  const auto& bootstrap = cluster.spec.bootstrap;
+  if (!bootstrap || bootstrap->handover.empty() || !bootstrap->restore) return std::nullopt;
+  return bootstrap->restore->store_ref;
 }
 
 // A store that still gets copies must learn of a new timeline, or a restore from it reuses
@@ -97,7 +107,7 @@ std::optional<api::LocalRef> CopyStoreForBase(const BaseBackupInput& input,
   if (newest != newest_first.end() && exists(newest->spec.copy_store_ref))
     return newest->spec.copy_store_ref;
   for (const api::EtcdBackupSchedule& schedule : input.schedules) {
-    if (schedule.spec.suspend || schedule.meta.deleted) continue;
+    if (!IsActive(schedule)) continue;
     if (schedule.spec.store_ref == store && exists(schedule.spec.copy_store_ref))
       return schedule.spec.copy_store_ref;
   }
@@ -217,7 +227,7 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   const std::vector<EtcdBackup> backups = NewestFirst(input);
   BaseBackupDecision decision;
   decision.expired = FindExpiredBases(input, backups);
-  const auto store = StoreForBase(input.cluster, backups);
+  const auto store = StoreForBase(input, backups);
   if (!store) return decision;
   std::vector<EtcdBackup> current = backups;
   std::erase_if(current, [&](const EtcdBackup& backup) {

@@ -3,7 +3,8 @@
 // An archive is useless without a base backup, and the backups from before a restore or a recovery
 // lack everything written since. So the operator takes a backup as soon as a new timeline serves,
 // and whenever no backup leads into the archive. It goes to the archive's store, or without an
-// archive to the store of the cluster's newest backup. A cluster that has neither gets none.
+// archive to the store of the cluster's newest backup, of a schedule, or of the move that brought
+// the data. A cluster that has none of these gets none.
 //
 // It also takes one when the newest backup is outdated: the store's location or key has changed,
 // the accounts have, or a test restore could not replay the archive.

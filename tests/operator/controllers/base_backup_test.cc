@@ -87,6 +87,35 @@ TEST_F(BaseBackupTest, WithoutAnArchiveOnlyAClusterThatHasBackupsGetsOne) {
   EXPECT_EQ(input_.backups.size(), 2U);
 }
 
+// A rebuilt cluster had no backup until its schedule ran.
+TEST_F(BaseBackupTest, ARestoredClusterWithOnlyAScheduleGetsOneInTheSchedulesStores) {
+  api::EtcdBackupSchedule& schedule = input_.schedules.emplace_back();
+  schedule.spec.store_ref.name = "s";
+  schedule.spec.copy_store_ref = api::LocalRef{"far"};
+  input_.stores.emplace_back().meta.name = "far";
+  EXPECT_FALSE(Reconcile()) << "a cluster that started empty waits for its schedule";
+  Branch();
+  schedule.spec.suspend = true;
+  EXPECT_FALSE(Reconcile());
+  schedule.spec.suspend = false;
+  ASSERT_TRUE(Reconcile());
+  EXPECT_EQ(input_.backups.back().spec.store_ref.name, "s");
+  EXPECT_EQ(input_.backups.back().spec.copy_store_ref, api::LocalRef{"far"});
+  EXPECT_FALSE(Reconcile());
+  End(api::BackupPhase::kCompleted);
+  Pass(30);
+  EXPECT_FALSE(Reconcile());
+}
+
+TEST_F(BaseBackupTest, AMovedClusterGetsOneInTheStoreOfTheMoveButACopyDoesNot) {
+  input_.cluster.spec.bootstrap.emplace().restore.emplace().store_ref = api::LocalRef{"shared"};
+  Branch();
+  EXPECT_FALSE(Reconcile());
+  input_.cluster.spec.bootstrap->handover = "spring";
+  ASSERT_TRUE(Reconcile());
+  EXPECT_EQ(input_.backups.back().spec.store_ref.name, "shared");
+}
+
 TEST_F(BaseBackupTest, WithoutAnArchiveTheSecondStoreLearnsOfANewTimeline) {
   BackUpByHand("monday");
   input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
