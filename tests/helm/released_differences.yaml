@@ -6,7 +6,7 @@
 
 - why: The version follows the chart, unless the values set it.
   releases: '0\.\d'
-  changes: ['.* (?:labels \S+|image|spec version): "(\S*)OLD" -> "\1NEW"']
+  changes: ['.* (?:labels \S+|image|quorate.dev/image-alias|spec version): "(\S*)OLD" -> "\1NEW"']
 
 - why: The placeholder image has another name. This is a required step.
   releases: '0\.[123]'

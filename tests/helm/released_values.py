@@ -26,7 +26,14 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 PARTS = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache/quorate")) / "parts"
 HELM = sys.argv[1] if sys.argv[1:] else PARTS / "helm"
-RELEASES = {"0.1": "3178d3e", "0.2": "b7c855ef", "0.3": "92c3de53", "0.4": "2a9d5df1", "0.5": "eda7476f"}
+RELEASES = {
+    "0.1": "3178d3e",
+    "0.2": "b7c855ef",
+    "0.3": "92c3de53",
+    "0.4": "2a9d5df1",
+    "0.5": "eda7476f",
+    "0.6": "e3cedffc",
+}
 
 Objects = list[dict[str, Any]]
 Comparison = tuple[str, Objects, Objects]  # the input's name, the release's objects, and today's

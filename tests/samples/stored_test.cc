@@ -180,14 +180,15 @@ const Sample kSecond{"b7c855ef", 20, 12'000};
 const Sample kThird{"92c3de53", 20, 12'000};
 const Sample kFourth{"2a9d5df1", 20, 12'000};
 const Sample kFifth{"eda7476f", 20, 12'000};
+const Sample kSixth{"e3cedffc", 20, 12'000};
 std::string NameOf(const testing::TestParamInfo<Sample>& info) {
   return "Of" + info.param.commit;
 }
 
 INSTANTIATE_TEST_SUITE_P(Released, StoredTest,
-                         testing::Values(kFirst, kSecond, kThird, kFourth, kFifth), NameOf);
+                         testing::Values(kFirst, kSecond, kThird, kFourth, kFifth, kSixth), NameOf);
 INSTANTIATE_TEST_SUITE_P(Released, StoredArchiveTest,
-                         testing::Values(kSecond, kThird, kFourth, kFifth), NameOf);
+                         testing::Values(kSecond, kThird, kFourth, kFifth, kSixth), NameOf);
 
 }  // namespace
 }  // namespace quorate::test

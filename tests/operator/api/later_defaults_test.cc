@@ -93,7 +93,7 @@ TEST(LaterDefaultsTest, NoneChangesWhatTheObjectsOfTheFirstReleaseDo) {
 }
 
 TEST(LaterDefaultsTest, NoneAppearsInTheObjectsOfLaterReleases) {
-  for (const char* commit : {"b7c855ef", "92c3de53", "2a9d5df1", "eda7476f"}) {
+  for (const char* commit : {"b7c855ef", "92c3de53", "2a9d5df1", "eda7476f", "e3cedffc"}) {
     const Defaults before = FieldsOfRelease(commit);
     ASSERT_EQ(before.at("etcdclusters.spec.tls.caOverlap"), R"("24h")");
     Defaults added;
@@ -120,7 +120,8 @@ TEST(ReleasedFieldsTest, EveryFieldOfEveryReleaseStillExists) {
   for (const std::string& kind : Plurals()) {
     CollectFields(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", fields);
   }
-  for (const char* commit : {"3178d3e", "b7c855ef", "92c3de53", "2a9d5df1", "eda7476f"}) {
+  for (const char* commit :
+       {"3178d3e", "b7c855ef", "92c3de53", "2a9d5df1", "eda7476f", "e3cedffc"}) {
     for (const auto& [field, value] : FieldsOfRelease(commit)) {
       EXPECT_TRUE(fields.contains(field)) << field << " of " << commit << " is gone";
     }
