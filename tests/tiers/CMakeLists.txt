@@ -38,7 +38,7 @@ quorate_slow_test(full.chaos ${on_debian13} bin/quorate-chaos
 quorate_slow_test(storage_faults.all ${on_debian13} bin/libquorate-faults.so bin/quorate-move-to-level
   python3 -B tests/storage_faults/sweep.py)
 # The earlier release is built outside of Debian 13, with the older RocksDB.
-quorate_slow_test(debian13.rollback sh -c "image=$(tests/peers/install-release eda7476f) && \
+quorate_slow_test(debian13.rollback sh -c "image=$(tests/peers/install-release e3cedffc) && \
   exec ${on_debian13} python3 -B tests/server/app/scripts/mixed_releases.py \"$image\"")
 # Other projects' tests and clients keep the curl, Python and PostgreSQL with which their expected results were recorded.
 quorate_slow_test(judges.robustness ${on_debian13} --only-programs tests/conformance/suite/run --suite robustness)

@@ -2,7 +2,7 @@
 # no manifest is edited. Until the upgrade, only the first release's chart, image and operator are used.
 #
 # It needs the repository's history. QUORATE_OLD_IMAGE names an existing archive of the first release's image; without it,
-# that image is built once. The images of 0.2.0 to 0.5.0 are built once too.
+# that image is built once. The images of 0.2.0 to 0.6.0 are built once too.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../old_release.sh
@@ -14,6 +14,7 @@ second_image=$(release_image b7c855ef)
 third_image=$(release_image 92c3de53)
 fourth_image=$(release_image 2a9d5df1)
 fifth_image=$(release_image eda7476f)
+sixth_image=$(release_image e3cedffc)
 
 tell "--- the first release, with every object that it supports"
 install_release upgrade "$OLD_TREE" "$first_image"
@@ -21,6 +22,7 @@ load_image "$second_image"
 load_image "$third_image"
 load_image "$fourth_image"
 load_image "$fifth_image"
+load_image "$sixth_image"
 load_current_image
 # Its manifests: the shipped example of three members, one with every field that it had, and one that will be deleted.
 cp "$OLD_TREE/deploy/examples/cluster.yaml" "$LOGS/demo.yaml"
@@ -153,7 +155,7 @@ wait_for "the new backup is complete" 200 backup_is after Completed
 kn delete etcdcluster old-manifest new-manifest kept --timeout=120s >/dev/null
 
 tell "--- the members are updated when the spec says so, one minor version at a time"
-for next in 0.2.0 0.3.0 0.4.0 0.5.0 "$VERSION"; do
+for next in 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 "$VERSION"; do
   update_members "$next" one demo
   wait_ready one 1
   wait_ready demo 3

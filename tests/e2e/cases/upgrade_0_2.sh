@@ -1,16 +1,18 @@
 # (no stage) Upgrades the operator from 0.2.0 (commit b7c855ef) while clusters with TLS, authentication and an archive run.
 # No member restarts, and nothing that has finished runs again. Members of 0.2.0 then get a new CA, backups and restores.
 #
-# It needs the repository's history, and builds the images of 0.2.0 to 0.5.0 once.
+# It needs the repository's history, and builds the images of 0.2.0 to 0.6.0 once.
 # shellcheck source=../upgrade_steps.sh
 . "$HERE/upgrade_steps.sh"
 third_image=$(release_image 92c3de53)
 fourth_image=$(release_image 2a9d5df1)
 fifth_image=$(release_image eda7476f)
+sixth_image=$(release_image e3cedffc)
 run_old_release b7c855ef 0.2.0
 load_image "$third_image"
 load_image "$fourth_image"
 load_image "$fifth_image"
+load_image "$sixth_image"
 load_current_image
 
 tell "--- helm upgrade: no member restarts, and nothing runs again"
@@ -37,7 +39,7 @@ restore_to_revision tuesday "after the upgrade"
 
 tell "--- the members are updated when the spec says so"
 start_writer three writer
-for next in 0.3.0 0.4.0 0.5.0 "$VERSION"; do
+for next in 0.3.0 0.4.0 0.5.0 0.6.0 "$VERSION"; do
   update_members "$next" one three
   wait_ready one 1
   wait_ready three 3

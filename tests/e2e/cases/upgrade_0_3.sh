@@ -1,14 +1,16 @@
 # (no stage) Upgrades the operator from 0.3.0 (commit 92c3de53) while clusters with TLS, authentication and an archive run.
 # No member restarts, and this version restores the backups and archives of 0.3.0.
 #
-# It needs the repository's history, and builds the images of 0.3.0 to 0.5.0 once.
+# It needs the repository's history, and builds the images of 0.3.0 to 0.6.0 once.
 # shellcheck source=../upgrade_steps.sh
 . "$HERE/upgrade_steps.sh"
 fourth_image=$(release_image 2a9d5df1)
 fifth_image=$(release_image eda7476f)
+sixth_image=$(release_image e3cedffc)
 run_old_release 92c3de53 0.3.0
 load_image "$fourth_image"
 load_image "$fifth_image"
+load_image "$sixth_image"
 load_current_image
 
 tell "--- helm upgrade: no member restarts, and nothing runs again"
@@ -18,7 +20,7 @@ archive_and_overwrite "after the upgrade"
 
 tell "--- the members are updated when the spec says so"
 start_writer three writer
-for next in 0.4.0 0.5.0 "$VERSION"; do
+for next in 0.4.0 0.5.0 0.6.0 "$VERSION"; do
   update_members "$next" one three
   wait_ready one 1
   wait_ready three 3

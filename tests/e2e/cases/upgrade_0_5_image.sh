@@ -1,7 +1,7 @@
 # (no stage) Only the operator's image is upgraded from 0.5.0. That release's RBAC rules, CRDs, plugin and cluster chart stay,
 # and everything that a user of 0.5.0 did still works, under writers that never pause. Then the operator is rolled back.
 #
-# It needs the repository's history, and builds the old image once.
+# It needs the repository's history, and builds the images of 0.5.0 and 0.6.0 once.
 # shellcheck shell=bash source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../old_release.sh
@@ -23,6 +23,7 @@ value_of() { ectl "$1" get "$2" --print-value-only; }
 
 tell "--- 0.5.0, with a cluster from its chart"
 install_release image5 "$OLD" "$(release_image eda7476f)"
+load_image "$(release_image e3cedffc)"
 load_current_image
 old_chart replicas=1,storage.size=1Gi,backup.existingStore=store,backup.archive=true,spec.archive.interval=1s
 wait_ready shop 1
@@ -43,9 +44,11 @@ lacks '.*closedRevision.*' K get crd etcdclusters.quorate.dev -o yaml || fail "t
 tell "--- scale up, update and replace a member"
 old_chart replicas=3
 wait_ready shop 3
-old_chart "version=$VERSION"
-wait_for "all members run $VERSION" 300 holds etcdclusters/shop "[.status.members[].version] | unique == [\"$VERSION\"]"
-wait_ready shop 3
+for next in 0.6.0 "$VERSION"; do
+  old_chart "version=$next"
+  wait_for "all members run $next" 300 holds etcdclusters/shop "[.status.members[].version] | unique == [\"$next\"]"
+  wait_ready shop 3
+done
 victim=$(status_of shop '[.status.members[] | select(.role == "Follower")][0].name')
 old_member=$(member_id shop "$victim")
 kn delete "pvc/$victim-data" "pod/$victim" --wait=false >/dev/null
