@@ -167,9 +167,9 @@ void Drill::AbortHandover(bool target_first, std::uint64_t after_seconds) {
     const Json choice = FindReopenChoice(*site_);
     is_taken = choice.contains("side");
     const std::string id = kube::Text(choice, "/id");
-    // The source warns if no target has written to the store, but the user knows that there is
-    // none.
-    const bool is_safe = !target_first || !choice.contains("risks");
+    // The source warns if no target has written to the store, but the user knows that none runs.
+    const bool is_safe = !choice.contains("risks") || !target_first ||
+                         peer_->scene.Names(kube::resources::kEtcdMembers).empty();
     if (!id.empty() && is_safe && id != kube::Annotation(scene().Cluster(), kApprove)) {
       Count("choice: Reopen");
       scene().Annotate(kApprove, id);
