@@ -1284,8 +1284,8 @@ spec:
                       description: >-
                         Makes the cluster the continuation of its folder in a backup store, so that one manifest serves
                         for the first installation and for every re-creation. The cluster takes the newest copy of its
-                        data, from PVCs or from a store. It waits for an approval if the copies have diverged or a store
-                        cannot be read, and starts empty only if there is no copy.
+                        data, from PVCs or from a store. It waits for an approval if the copies have diverged, and starts
+                        empty only if every store has answered that it has no copy.
                       required:
                         - storeRef
                       properties:

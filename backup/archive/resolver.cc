@@ -80,6 +80,27 @@ void EndAtDeparture(const StoreContents& contents, const Trace& tip, RecoveryRan
   }
 }
 
+// A member without a leader may lag, so its backup is only as recent as the states that it
+// contains.
+void DateBackupsWithoutLeader(const StoreContents& contents, std::vector<RangeEnd>& ends) {
+  for (RangeEnd& end : ends) {
+    RecoveryRange& range = end.range;
+    const auto backup =
+        std::ranges::find(contents.entries, range.last_backup, &snapshot::Entry::location);
+    if (backup == contents.entries.end() || !backup->manifest.without_leader ||
+        range.until != snapshot::CreatedAt(*backup))
+      continue;
+    snapshot::ArchiveTime known =
+        snapshot::LiveTimeline(contents.timelines, range.folder, range.until).start;
+    for (const RangeEnd& other : ends) {
+      if (other.range.timeline == range.timeline && other.range.cluster_id == range.cluster_id &&
+          other.range.last <= range.last && other.range.until < range.until)
+        known = std::max(known, other.range.until);
+    }
+    if (known != snapshot::ArchiveTime()) range.until = known;
+  }
+}
+
 // A report has room for only a few points, and the best of each side must be among them.
 void OfferSides(const Lineage& lineage, NewestStates& newest) {
   std::vector<std::string> described;
@@ -126,6 +147,7 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
     newest.position = PositionOf(newest.records, first);
   }
   for (const RecoveryRange& range : FindRecoveryRanges(contents)) newest.ends.push_back({range});
+  DateBackupsWithoutLeader(contents, newest.ends);
   for (const Trace& tip : lineage.tips) {
     const backup_contract::Copy copy = CopyOf(contents, newest.records, tip);
     if (!lineage.is_given_up) newest.copies.push_back(copy);

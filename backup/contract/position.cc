@@ -195,7 +195,8 @@ bool Contains(const Position& first, const Position& second) {
 std::int64_t CountMissing(const Position& copy, const Position& other) {
   std::int64_t count = 0;
   for (const Span& span : other.spans) {
-    const auto has = LastOn(copy.spans, span.timeline);
+    const auto has =
+        std::max(LastOn(copy.spans, span.timeline), LastOn(copy.replaced, span.timeline));
     count += std::max<std::int64_t>(0, span.last - std::max(span.start, has.value_or(0)));
     if (has) break;
   }

@@ -59,18 +59,19 @@ bool IsAmbiguous(const backup_contract::Resolution& resolution) {
          resolution.obstacle->reason == backup_contract::kReasonAmbiguousSource;
 }
 
-// A closing may show that a copy has more than its store can restore.
-void CloseCopies(const snapshot::StoredClosing& record, bool has_stopped,
+// A closing may show that a copy has more than its store can restore. That counts only for another
+// cluster, whose volumes may still exist.
+void CloseCopies(const snapshot::StoredClosing& record, bool has_stopped, bool is_other_cluster,
                  std::vector<backup_contract::Copy>& copies) {
   if (!record.position.known()) return;
-  if (copies.empty()) copies.push_back({record.folder, record.position});
+  if (copies.empty() && is_other_cluster) copies.push_back({record.folder, record.position});
   for (backup_contract::Copy& copy : copies) {
     if (!copy.position.known() || !backup_contract::Contains(record.position, copy.position) ||
         std::ranges::count(record.position.spans, copy.position.spans.front().timeline,
                            &backup_contract::Span::timeline) == 0)
       continue;
     copy.has_stopped |= has_stopped;
-    if (backup_contract::Contains(copy.position, record.position)) continue;
+    if (!is_other_cluster || backup_contract::Contains(copy.position, record.position)) continue;
     if (copy.folder != record.folder) copy.shares_timeline = false;
     copy.folder = record.folder;
     copy.position = record.position;
@@ -107,7 +108,9 @@ Result<std::set<std::string>> FindOwnFolders(objectstore::ObjectStore& store,
 }
 
 void ApplyClosings(const StopHistory& history, const std::string& path,
-                   const std::vector<std::string>& uids, Resolved& resolved) {
+                   const archive::QueryOptions& query, Resolved& resolved) {
+  const std::vector<std::string>& uids = query.uids;
+  const bool is_other_cluster = !query.origin.folder.starts_with(path + "/");
   backup_contract::Resolution& resolution = resolved.resolution;
   for (const snapshot::StoredClosing& record : history.closings()) {
     const bool is_asked_for =
@@ -115,7 +118,8 @@ void ApplyClosings(const StopHistory& history, const std::string& path,
         (uids.empty() || std::ranges::count(uids, snapshot::NameIn(record.folder)) != 0);
     if ((!is_asked_for && record.folder != resolved.folder) || history.HasContinued(record))
       continue;
-    if (resolution.copies) CloseCopies(record, !history.HasReopened(record), *resolution.copies);
+    if (resolution.copies)
+      CloseCopies(record, !history.HasReopened(record), is_other_cluster, *resolution.copies);
     if (IsAmbiguous(resolution) || !EndsWith(resolved, record)) continue;
     resolution.newest = record.position;
     resolution.newest_revision = record.closing.revision;
@@ -148,7 +152,7 @@ std::optional<Move> FindBlockingMove(const StopHistory& history, const Resolved&
 Result<ResolvedNewest> ResolveAgainst(const StopHistory& history, objectstore::ObjectStore& store,
                                       const std::string& path, const SourceOptions& options) {
   ResolvedNewest newest{TRY(Resolve(store, path, {}, options))};
-  ApplyClosings(history, path, options.query.uids, newest.resolved);
+  ApplyClosings(history, path, options.query, newest.resolved);
   TRY(DropKnownCopies(store, options.query.origin, newest.resolved.resolution));
   if (!IsClusterName(path)) return newest;
   const std::string& taker = options.query.new_cluster;
@@ -274,7 +278,7 @@ Result<ResolvedNewest> ResolveWithClosings(objectstore::ObjectStore& store, cons
   backup_contract::Resolution& resolution = newest.resolved.resolution;
   if (!route.folder.empty()) {
     newest.resolved = TRY(Resolve(store, route.folder, {}, OptionsAlong(route, options)));
-    ApplyClosings(history, route.folder, route.uids, newest.resolved);
+    ApplyClosings(history, route.folder, {.uids = route.uids}, newest.resolved);
   }
   if (route.offer && !route.obstacle && !resolution.obstacle) {
     const backup_contract::Closing& closing = route.offer->closing;

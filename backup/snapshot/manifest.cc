@@ -92,6 +92,7 @@ Manifest FromJson(const Json& json) {
   manifest.tool = json.value("tool", "");
   manifest.timeline = json.value("timeline", "");
   manifest.returns_to = json.value("returnsTo", "");
+  manifest.without_leader = json.value("withoutLeader", false);
   manifest.cluster_id = cluster.value("id", "");
   manifest.name_space = cluster.value("namespace", "");
   manifest.cluster_name = cluster.value("name", "");
@@ -181,6 +182,7 @@ Json OpenPart(const Manifest& manifest) {
   };
   if (!manifest.timeline.empty()) json["timeline"] = manifest.timeline;
   if (!manifest.returns_to.empty()) json["returnsTo"] = manifest.returns_to;
+  if (manifest.without_leader) json["withoutLeader"] = true;
   Json& snapshot = json["snapshot"];
   if (!manifest.encrypted()) snapshot["databaseSha256"] = manifest.database_sha256;
   if (manifest.last_revision != 0) snapshot["lastRevision"] = manifest.last_revision;

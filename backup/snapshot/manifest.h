@@ -64,7 +64,8 @@ struct Manifest {
   std::string returns_to;
   // The snapshot's last revision, if changes were made while it was taken; 0: none, or unknown.
   std::int64_t last_revision = 0;
-  std::string tool;  // program and version that made the backup
+  bool without_leader = false;  // so the member may lack writes from before `created`
+  std::string tool;             // program and version that made the backup
   // The key that an encrypted backup needs, as in SealKey; empty for other backups.
   std::string key;
   std::string key_id;

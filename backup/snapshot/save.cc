@@ -112,6 +112,7 @@ Manifest DescribeSource(const Source& source, const SaveOptions& options) {
   manifest.member_id = ToHex(source.status.header().member_id());
   manifest.server_version = source.status.version();
   manifest.tool = options.tool;
+  manifest.without_leader = source.status.leader() == 0;
   manifest.returns_to = options.returns_to;
   if (options.key.has_value()) {
     manifest.key = options.key->name;

@@ -45,16 +45,16 @@ std::vector<std::pair<std::string, std::string>> WarnOfEarlierCluster(
   const auto earlier = backup::snapshot::FindEarlierCluster(store, manifest);
   if (!earlier.ok() || !earlier->has_value()) return {};
   const std::string& location = (*earlier)->location;
+  const std::string folder = backup::snapshot::FolderAbove(location);
+  // Only the archives and the timelines show that a copy has no writes of its own.
+  const auto all = backup::archive::ReadCatalog(store, backup::snapshot::FolderAbove(folder), {});
+  if (all.ok() && all->OriginOf(folder) != nullptr &&
+      std::ranges::count(backup::archive::ResolveNewest(*all, now).copies, folder,
+                         &backup_contract::Copy::folder) == 0)
+    return {};
   ReportFields fields;
-  if (const auto contents =
-          backup::archive::ReadCatalog(store, backup::snapshot::FolderAbove(location), {});
-      contents.ok()) {
+  if (const auto contents = backup::archive::ReadCatalog(store, folder, {}); contents.ok()) {
     const auto newest = backup::archive::ResolveNewest(*contents, now);
-    // Only the archives and the timelines show that a copy has no writes of its own.
-    const std::string folder = backup::snapshot::FolderAbove(location);
-    if (contents->OriginOf(folder) != nullptr &&
-        std::ranges::count(newest.copies, folder, &backup_contract::Copy::folder) == 0)
-      return {};
     if (!newest.ends.empty()) fields = NewerDataFields(newest.ends.front().range);
   }
   session.err()

@@ -91,6 +91,7 @@ void GiveUpOtherCopies(History& history) {
   Comparison& comparison = history.position.comparison;
   GiveUp(history, std::exchange(comparison.others, {}));
   comparison.offer.clear();
+  comparison.stores.clear();  // an answer has room for only a few copies
 }
 
 bool AwaitsRevision(const History& history) {

@@ -160,13 +160,19 @@ Candidate AdoptionCandidate(const View& view, const VolumeSet& set) {
   if (const auto& position = set.newest->position) {
     choice.timeline = position->timelines.empty() ? backup_contract::kInitialTimeline
                                                   : position->timelines.back().id;
+    // PVCs may be retained long after their last write.
+    choice.time.reset();
     if (const auto& closing = position->record.closing) {
+      choice.time = closing->time;
       choice.revision = closing->revision;
       choice.description += " They end at revision " + std::to_string(choice.revision) + ".";
     }
   }
-  if (set.until && set.recency != Recency::kCurrent)
-    choice.description += " Writes after " + api::FormatTime(*set.until) + " are lost.";
+  if (set.recency != Recency::kCurrent) {
+    choice.description += set.until && !set.newest->position
+                              ? " Writes after " + api::FormatTime(*set.until) + " are lost."
+                              : " All writes that they lack are lost.";
+  }
   if (const auto concern = ConcernOfRecency(set.recency)) adoption.Add(*concern);
   if (MigrationSourceMayExist(view)) adoption.Add(Concern::kMigrationSourceExists);
   return adoption;

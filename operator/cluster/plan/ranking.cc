@@ -136,12 +136,14 @@ bool MayLackOwnWrites(const View& view, const backup_contract::RestorePoint& poi
   });
 }
 
-// Whether a copy that the point lacks writes of has left the point's timeline, or never was on it.
+// Whether another copy may have diverged from the point.
 bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
   if (!point.position.known()) return false;
   if (view.formed() && view.HasQuorum()) return true;
   return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
-    return answer.resolution &&
+    if (!answer.resolution) return false;
+    const auto& obstacle = answer.resolution->obstacle;
+    return (obstacle && ConcernOf(*obstacle) == Concern::kForkInStore) ||
            Compare(point.position, answer.resolution->newest) == Order::kDiverged;
   });
 }

@@ -22,6 +22,7 @@ std::string DescribeOtherCopies(const View& view, const model::Comparison& compa
          view.desired().name() + " " + std::string(api::kAnnotationNewerBackup) + "-";
 }
 
+// Retained PVCs are not reported, because the user has already decided to keep them.
 void WarnOfOtherVolumesOrBackup(const View& view, bool has_others, Conditions& out) {
   plan::Volumes volumes = plan::KeptVolumes(view);
   std::erase_if(volumes, [&](const plan::VolumeFacts* volume) {

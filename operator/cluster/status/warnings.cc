@@ -285,8 +285,6 @@ void WarnOfSettings(const View& view, Conditions& out) {
   if (!policy.empty()) out.Set(kNetworkPolicy, true, "CannotBeKept", policy);
 }
 
-// Warns when the cluster runs although possibly newer data exists under its name. Retained PVCs are
-// not reported, because the user has already decided to keep them.
 void ReportUndoOption(const View& view, Conditions& out) {
   const auto undo = plan::UndoRecoveryChoice(view);
   if (!undo || plan::IsApproved(view, undo->id)) return out.Remove(kRecoveryCanBeUndone);

@@ -22,6 +22,7 @@
 #include "operator/controllers/outcome_record.h"
 #include "operator/controllers/phases.h"
 #include "operator/model/encryption.h"
+#include "operator/model/origin.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 #include "operator/model/urls.h"
@@ -63,7 +64,7 @@ std::string VersionOf(const api::EtcdCluster& cluster, const std::string& member
 }
 
 // Why the cluster cannot be backed up now; empty: it can.
-std::string TroubleOf(const api::EtcdCluster& cluster) {
+std::string TroubleOf(const api::EtcdCluster& cluster, const api::EtcdBackup& backup) {
   const std::string name = "EtcdCluster " + cluster.meta.name;
   // Until its last backup is complete, its members run on.
   const auto stop = model::PlannedStopOf(cluster);
@@ -75,6 +76,10 @@ std::string TroubleOf(const api::EtcdCluster& cluster) {
   // recorded.
   const bool forming = cluster.status.plan.operation == api::Operation::kBootstrap;
   if (cluster.status.cluster_id.empty() || forming) return name + " is not formed yet";
+  // Its backup would give old data a new date. A stop or a restore must not wait for that decision.
+  if (!stop && !backup.meta.annotations.contains(kAnnotationMadeFor) &&
+      model::HoldsClients(model::HistoryOf(cluster)))
+    return name + " has resumed on data that may be outdated, and does not serve yet";
   const auto& conditions = cluster.status.conditions;
   const auto it = std::ranges::find(conditions, "Available", &api::Condition::type);
   if (it != conditions.end() && it->status == api::ConditionStatus::kTrue) return {};
@@ -211,7 +216,7 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   if (!cluster.ok() && !kube::IsNotFound(cluster.error())) return cluster.error();
   if (cluster.ok()) {
     sources.cluster = TRY(ReadCluster(context_.cached, *cluster));
-    sources.missing = TroubleOf(*sources.cluster);
+    sources.missing = TroubleOf(*sources.cluster, backup);
   } else {
     sources.missing = "EtcdCluster " + name + " does not exist; create it";
   }

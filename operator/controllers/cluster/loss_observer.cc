@@ -163,13 +163,18 @@ Result<std::optional<plan::StoreAnswer>> LossObserver::FindAnswer(const plan::Vi
     if (!compares && ((answer->of_source && !plan::Continues(view)) || !is_new)) answer.reset();
     return answer;
   }
-  const std::string digest = api::ShortHash(DumpJson(Json::array(
-      {meta.uid, store->value("spec", Json()), inputs, subject.folder, subject.as_new_cluster})));
-  if (question.digest != digest) question = {digest, view.now()};
+  const std::string digest = api::ShortHash(
+      DumpJson(Json::array({meta.uid, store->value("spec", Json()), inputs, subject.folder,
+                            subject.as_new_cluster, subject.origin.given_up.size()})));
+  if (question.digest != digest) question = {digest, view.now(), std::move(question.copies)};
   TRY(Ask(view, subject, question));
   answer->resolution = question.answer;
-  if (subject.is_named && plan::FindStoresToAsk(view) == plan::StoresToAsk::kNamed)
-    WatchArchive(view, *answer, question);
+  if (!answer->resolution || plan::FindStoresToAsk(view) != plan::StoresToAsk::kNamed)
+    return answer;
+  // A copy does not cease to exist because its store fails to answer.
+  if (plan::IsRead(*answer)) question.copies = answer->resolution->copies;
+  answer->resolution->copies = question.copies;
+  if (subject.is_named) WatchArchive(view, *answer, question);
   return answer;
 }
 
@@ -181,8 +186,7 @@ void LossObserver::WatchArchive(const plan::View& view, plan::StoreAnswer& answe
   question.is_watching = false;
   const bool is_undecided =
       !view.formed() || view.desired().history.position.comparison.holds_clients;
-  if (!answer.resolution || !answer.resolution->copies || !is_undecided || plan::Continues(view))
-    return;
+  if (!answer.resolution->copies || !is_undecided || plan::Continues(view)) return;
   Resolution& source = *answer.resolution;
   if (question.archive_end.empty()) {
     question.archive_end = source.archive_end;

@@ -44,6 +44,7 @@ class LossObserver {
   struct Question {
     std::string digest;  // of everything that would change the answer
     api::Time since;     // when it was first asked, or last answered
+    std::optional<std::vector<backup_contract::Copy>> copies{};  // of the last answer that had any
     std::optional<backup_contract::Resolution> answer{};
     // The first end of the archive that was reported, and when; see WatchArchive().
     std::string archive_end{};

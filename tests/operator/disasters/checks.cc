@@ -53,7 +53,8 @@ void Drill::CheckPasswords() {
 
 // The stored manifests may spell out defaults.
 void Drill::CheckStoredManifests(const Manifests& stored) {
-  for (const Json& served : git_) {
+  for (Json served : git_) {
+    served["spec"].erase("bootstrap");  // the plugin sets it
     const std::string name = kube::Text(served, "/kind") + " " + kube::Name(served);
     const auto found = std::ranges::find_if(stored, [&](const Json& manifest) {
       return manifest["kind"] == served["kind"] && kube::Name(manifest) == kube::Name(served);

@@ -45,13 +45,15 @@ RecordComparison CompareWithAnswers(const View& view, const std::vector<OtherCop
   const model::Comparison& before = ComparisonOf(view);
   RecordComparison step{{.stores = before.stores}};
   model::Comparison& after = step.comparison;
+  const bool has_resumed =
+      view.desired().history.position.origin.kind == backup_contract::kOriginVolumes;
   bool is_complete = true;
   for (const StoreAnswer& answer : view.observed().loss.stores) {
     const std::string key = ComparisonKey(answer.store, answer.of_source);
-    // Credentials that may only write will never tell more.
-    const bool is_final =
-        IsRead(answer) || (answer.resolution && answer.resolution->obstacle->reason ==
-                                                    backup_contract::kReasonAccessDenied);
+    // Credentials that may only write never tell more. Resumed volumes must not rely on that.
+    const bool is_final = IsRead(answer) || (!has_resumed && answer.resolution &&
+                                             answer.resolution->obstacle->reason ==
+                                                 backup_contract::kReasonAccessDenied);
     is_complete &= IsRead(answer);
     if (is_final && std::ranges::count(after.stores, key) == 0) after.stores.push_back(key);
   }
