@@ -113,6 +113,7 @@ nav:
       - On-demand and scheduled backups: backup/backups.md
       - Backup verification: backup/verification.md
       - Retention: backup/retention.md
+      - backup/base-backups.md
       - Backup encryption: backup/encryption.md
       - Off-site copies: backup/copies.md
       - Point-in-time recovery: backup/point-in-time-recovery.md
