@@ -191,6 +191,7 @@ nav:
       - internals/life-of-a-put.md
       - internals/life-of-a-list.md
       - internals/life-of-a-restore.md
+      - internals/newest-copy.md
       - internals/reads-and-watches.md
       - internals/storage.md
       - internals/consistency-checks.md
