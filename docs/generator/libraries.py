@@ -35,7 +35,8 @@ def libraries_page() -> str:
         One library is one directory, one static archive and one namespace. Includes start at the repository root. Each
         library lists exactly the libraries that it includes in its `CMakeLists.txt`, and the build fails if the
         includes differ. A library can use only those above it in these tables, so there are no cycles. The libraries
-        below `server/api` share its namespace.
+        below `server/api` share its namespace. `backup/legacy` is no library: each of its files is compiled into the one
+        that calls it.
 
         ```mermaid
         flowchart LR
