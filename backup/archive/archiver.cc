@@ -5,11 +5,10 @@
 
 #include "backup/archive/cluster_manifests.h"
 #include "backup/archive/recorded_fork.h"
+#include "backup/archive/reread_revision.h"
 #include "backup/legacy/fork_search.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
-#include "foundation/base/etcd_errors.h"
-#include "foundation/etcdclient/key_range.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -27,26 +26,6 @@ constexpr int kStallsMax = 3;
 
 std::string Span(std::int64_t first, std::int64_t last) {
   return "revisions " + std::to_string(first) + " to " + std::to_string(last);
-}
-
-Result<bool> IsAboveCompactRevision(FollowedMember& member, std::int64_t revision) {
-  etcdserverpb::RangeRequest request;
-  request.set_key(etcdclient::kZeroKey);
-  request.set_revision(revision - 1);
-  request.set_count_only(true);
-  const auto before = member.client().Range(request, member.OptionsWithTimeout(kQueryTimeout));
-  if (!before.ok() && before.error().message != errors::kCompacted) return before.error();
-  return before.ok();
-}
-
-// Whether the position's last revision, which was read again, lacks archived changes although it
-// is not compacted. That happens if a recovered cluster repeats only a part of a lost transaction.
-Result<bool> LacksArchivedChanges(FollowedMember& member, const ArchivePosition& position,
-                                  const RevisionDigest& reread) {
-  RevisionDigest archived;
-  for (const PastChange& change : position.tail) archived.Add(change.deleted, change.record);
-  if (reread == archived) return false;
-  return IsAboveCompactRevision(member, position.last);
 }
 
 }  // namespace

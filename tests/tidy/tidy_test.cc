@@ -94,7 +94,9 @@ TEST(TidyTest, EveryFileBelongsToALibrary) {
     const auto defines = [](const std::string& line) {
       return line.starts_with("quorate_library(");
     };
-    EXPECT_TRUE(file.library == "foundation/proto" || std::ranges::any_of(lines, defines))
+    // The files of backup/legacy are compiled into the libraries that call them.
+    EXPECT_TRUE(file.library == "foundation/proto" || file.library == "backup/legacy" ||
+                std::ranges::any_of(lines, defines))
         << file.path;
   }
 }

@@ -4,29 +4,32 @@
 #include <chrono>
 
 #include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/other_copies.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
 
 namespace {
 
-backup_contract::Position GuessAgainst(const View& view, const VolumeFacts& volume,
+bool NamesItsCluster(const model::Timeline& timeline) {
+  return !timeline.source_cluster.empty() || !timeline.parent_cluster.empty();
+}
+
+backup_contract::Position GuessAgainst(const View& view,
+                                       const std::vector<model::Timeline>& timelines,
+                                       backup_contract::Position position,
                                        const backup_contract::Position& source) {
-  backup_contract::Position position = PositionOf(volume);
   if (!position.known() || !source.known()) return position;
-  const std::vector<model::Timeline>& timelines = volume.position->timelines;
   if (timelines.empty()) {
     const bool may_be_restored = position.revision_max > model::kRevisionBumpMin;
     return may_be_restored && !DescendsFrom(source, position) ? backup_contract::Position()
                                                               : position;
   }
-  const auto is_complete = [](const model::Timeline& timeline) {
-    return !timeline.source_cluster.empty() || !timeline.parent_cluster.empty();
-  };
-  if (std::ranges::all_of(timelines, is_complete) || DescendsFrom(source, position))
+  if (std::ranges::all_of(timelines, NamesItsCluster) || DescendsFrom(source, position))
     return position;
-  const bool is_copy = timelines.size() == 1 && position.spans.size() == 2 &&
-                       timelines.front().source.starts_with(view.observed().restore.path + "/");
+  const std::optional<NamedSource> named = NamedSourceOf(view);
+  const bool is_copy = named && timelines.size() == 1 && position.spans.size() == 2 &&
+                       timelines.front().source.starts_with(named->path + "/");
   if (!is_copy) return {};
   std::string& parent = position.spans.back().timeline;
   if (parent == backup_contract::kInitialTimeline) parent = source.spans.back().timeline;
@@ -59,11 +62,20 @@ bool MayLackItsTimelines(const View& view) {
          WasAdopted(view);
 }
 
-backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume) {
+backup_contract::Position GuessPosition(const View& view,
+                                        const backup_contract::FolderOrigin& origin,
+                                        const std::vector<model::Timeline>& timelines,
+                                        const backup_contract::Position& position) {
+  if (origin.known() && !IsNamedIn(origin.ancestors, "") &&
+      std::ranges::all_of(timelines, NamesItsCluster))
+    return position;
   const std::vector<StoreAnswer>& stores = view.observed().loss.stores;
   const auto named = std::ranges::find(stores, true, &StoreAnswer::is_named);
-  if (named == stores.end() || !named->resolution) return PositionOf(volume);
-  return WithStoredAncestors(view, GuessAgainst(view, volume, named->resolution->newest));
+  if (named == stores.end() || !named->resolution) return position;
+  const backup_contract::Position guess =
+      WithStoredAncestors(view, GuessAgainst(view, timelines, position, named->resolution->newest));
+  // continueFrom asks rather than resume on data that cannot be placed.
+  return guess.known() || !Continues(view) ? guess : position;
 }
 
 bool SeemsNewer(const api::Choice& choice, const api::Choice& other) {

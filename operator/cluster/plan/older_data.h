@@ -8,18 +8,25 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
+#include "backup/contract/folder_origin.h"
 #include "backup/contract/position.h"
 #include "operator/cluster/plan/view.h"
+#include "operator/model/timeline.h"
 
 namespace quorate::op::plan {
 
 // Whether the cluster may have adopted PVCs that did not say which timeline they are on.
 bool MayLackItsTimelines(const View& view);
 
-// The position of a PVC without an origin, for the comparison with the stores. Older releases did
-// not record which cluster a restore came from, and their adoptions lost the timelines.
-backup_contract::Position GuessPosition(const View& view, const VolumeFacts& volume);
+// Completes the position of data from an older release, for the comparison with the stores, and
+// returns any other unchanged. Older releases did not record which cluster a restore came from, and
+// their adoptions lost the timelines.
+backup_contract::Position GuessPosition(const View& view,
+                                        const backup_contract::FolderOrigin& origin,
+                                        const std::vector<model::Timeline>& timelines,
+                                        const backup_contract::Position& position);
 
 // Whether `choice` seems to have more than `other`.
 bool SeemsNewer(const api::Choice& choice, const api::Choice& other);

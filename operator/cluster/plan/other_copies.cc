@@ -99,7 +99,7 @@ OwnData DataOf(const View& view, const VolumeSet& set) {
   if (!recorded) return {};
   OwnData own{recorded->record.origin, PositionOf(*set.newest)};
   own.is_unused_copy = IsUnused(recorded->timelines, recorded->record, own.position);
-  if (!own.origin.known()) own.position = GuessPosition(view, *set.newest);
+  own.position = GuessPosition(view, own.origin, recorded->timelines, own.position);
   return own;
 }
 
@@ -111,6 +111,7 @@ OwnData DataOfMembers(const View& view) {
                                             ToHex(view.cluster_id().value),
                                             server == nullptr ? 0 : server->revision)};
   own.is_unused_copy = IsUnused(history.timelines, history.position, own.position);
+  own.position = GuessPosition(view, own.origin, history.timelines, own.position);
   return own;
 }
 

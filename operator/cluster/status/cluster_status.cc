@@ -76,6 +76,7 @@ api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
 // Whether the step only maintains what is there, so that a cluster stays Ready through it.
 bool IsRoutine(const View& view, const plan::Step& step) {
   return view.formed() && (std::holds_alternative<plan::EnsureCertificates>(step) ||
+                           std::holds_alternative<plan::RecordComparison>(step) ||
                            std::holds_alternative<plan::RecordIdentity>(step));
 }
 

@@ -19,6 +19,7 @@
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/status/member_status.h"
 #include "operator/model/encryption.h"
+#include "operator/model/origin.h"
 
 namespace quorate::op::status {
 namespace {
@@ -173,8 +174,9 @@ class OperationFinder {
       return OperationType::kAdopt;
     }
     if (!view_.formed()) return OperationType::kCreate;
-    if (ready_ >= WantedMembers()) return std::nullopt;
-    if (plan::WasHibernating(view_)) return OperationType::kWake;
+    const bool has_started = ready_ >= WantedMembers();
+    if (has_started && !model::HoldsClients(view_.desired().history)) return std::nullopt;
+    if (!has_started && plan::WasHibernating(view_)) return OperationType::kWake;
     for (const OperationType type : {OperationType::kCreate, OperationType::kAdopt,
                                      OperationType::kRestore, OperationType::kWake}) {
       if (Was(type)) return type;

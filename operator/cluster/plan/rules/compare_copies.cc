@@ -23,7 +23,7 @@ namespace {
 
 constexpr const char* kCompareRule = "compare copies";
 constexpr PlanMaker kCompareFirst{kCompareRule, api::Operation::kRecreate, /*is_intended=*/true};
-constexpr PlanMaker kCompareBlocked{kCompareRule, api::Operation::kBlocked};
+constexpr PlanMaker kCompareBlocked{kCompareRule, api::Operation::kRecreate};
 constexpr PlanMaker kCompareRestore{kCompareRule, api::Operation::kRestore};
 constexpr PlanMaker kCompareRoutine{kCompareRule, api::Operation::kNone};
 

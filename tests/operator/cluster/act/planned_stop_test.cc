@@ -331,11 +331,13 @@ TEST_F(PlannedStopTest, ACopyWhoseSourceStillRunsResumesOnItsVolumes) {
 
 TEST_F(PlannedStopTest, ASourceThatHasJustStoppedWithoutAClosingIsNotTakenForRunning) {
   Begin();
-  source_.archived_at = kube::FormatTime(cluster_.clock.WallNow());
+  source_.archive_end = "386";
+  source_.copies = {{"old/a/uid", backup_contract::MakePosition({}, "initial", "cafe", 386), true}};
   RecreateWithSource(/*has_stopped=*/false);
   Pass(100);
-  EXPECT_EQ(Field("/clusterID"), "");
-  source_.has_stopped = true;
+  EXPECT_NE(Field("/phase"), "Ready");
+  EXPECT_EQ(Field("/choices/0/action"), "");
+  cluster_.clock.Advance(backup_contract::kArchiverSilenceMax);
   EXPECT_TRUE(Offers("Restore"));
 }
 

@@ -221,6 +221,9 @@ class Model {
   std::uint16_t serial_ = 0;
 };
 
+template <>
+bool Model::Act(const RecordRevision& step, bool fresh);
+
 // Whether the step restarts a member with the current spec.
 bool IsUpdate(const Step& step);
 

@@ -9,6 +9,7 @@
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/earlier_data.h"
+#include "operator/model/origin.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/cluster/plan/model.h"
 
@@ -198,6 +199,18 @@ bool Model::Choose(const std::vector<api::Choice>& choices, std::size_t index) {
   Edit(kChoiceEdit + symbols_.Put(choice.id), [&](api::EtcdCluster& cluster) {
     cluster.meta.annotations[std::string(api::kAnnotationApprove)] = choice.id;
   });
+  return true;
+}
+
+template <>
+bool Model::Act(const RecordRevision&, bool fresh) {
+  if (!fresh) return false;
+  api::EtcdCluster cluster = variant().cluster;
+  model::History history = variant().desired.history;
+  model::RecordRevision(history,
+                        std::max<std::int64_t>(static_cast<std::int64_t>(state.revision), 1));
+  model::Apply(cluster, model::WriteHistory(history));
+  state.variant = symbols_.Put(cluster);
   return true;
 }
 

@@ -9,7 +9,6 @@
 #include "operator/cluster/plan/view.h"
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
-#include "operator/model/origin.h"
 #include "tests/operator/api/history_edits.h"
 #include "tests/operator/cluster/plan/model.h"
 
@@ -547,24 +546,6 @@ bool Model::Act(const AllowWrites&, bool) {
   if (variant().desired.history.position.closing) return false;
   WritePositions();
   return SetClosedAlarm(false);
-}
-
-template <>
-bool Model::Act(const RecordRevision&, bool fresh) {
-  if (!fresh) return false;
-  api::EtcdCluster cluster = variant().cluster;
-  model::History history = variant().desired.history;
-  model::RecordRevision(history,
-                        std::max<std::int64_t>(static_cast<std::int64_t>(state.revision), 1));
-  model::Apply(cluster, model::WriteHistory(history));
-  state.variant = symbols_.Put(cluster);
-  return true;
-}
-
-template <>
-bool Model::Act(const RecordComparison&, bool) {
-  violations.emplace_back("a comparison was recorded, although the model has no origin");
-  return false;
 }
 
 template <>

@@ -12,6 +12,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "operator/model/origin.h"
 #include "tests/operator/cluster/plan/words.h"
 
 namespace quorate::op::plan {
@@ -44,6 +45,7 @@ bool SceneCluster::Request(const std::string& word, const std::string& value) {
          bootstrap().restore.emplace().newest = true;
          observed_.restore.store_name = "s3";
        }},
+      {"continue-from", [&] { bootstrap().continue_from.emplace().store_ref.name = "s3"; }},
       {"replicas", [&] { cluster.spec.replicas = Number(value); }},
       {"deleted",
        [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
@@ -157,6 +159,7 @@ bool SceneCluster::Record(const std::string& word, const std::string& value) {
          available.status = api::ConditionStatus::kFalse;
          available.last_transition = kNow - std::chrono::seconds(Number(value));
        }},
+      {"resumed", [&] { Resume(value); }},  // at this revision, or nothing: it is not read yet
       {"restore-failed", [&] { desired_.history.last_restore.failure = value; }},
       {"ran", [&] { cluster.status.newest_version = value; }},
   };
@@ -220,6 +223,7 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
       {"backup-store", [&] { cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"}; }},
       {"comeback",
        [&] { AddRestoreCandidates(value); }},  // names of backups; one with ! is verified
+      {"copy", [&] { AddCopy(value); }},  // the revision of the earlier folder; nothing: no answer
       {"comeback-is",
        [&] {
          api::EtcdRestore& restore = observed_.loss.restores.emplace_back();
@@ -275,6 +279,26 @@ void SceneCluster::AddRestoreCandidates(const std::string& names) {
     observed_.loss.backups.push_back(name);
   }
   observed_.loss.stores.push_back({"s3", answer});
+}
+
+// The cluster was created again on the volumes of the folder db/x/earlier.
+void SceneCluster::Resume(const std::string& revision) {
+  model::History& history = desired_.history;
+  model::BeginOrigin(history, "db/x/earlier", backup_contract::kOriginEmpty);
+  model::ResumeOrigin(history, model::FolderOf(desired_.cluster), ToHex(kCluster), kNow);
+  if (!revision.empty()) model::RecordRevision(history, Number(revision));
+}
+
+void SceneCluster::AddCopy(const std::string& revision) {
+  StoreAnswer& answer = observed_.loss.stores.emplace_back(StoreAnswer{.store = "s3"});
+  answer.is_named = desired_.cluster.spec.bootstrap.has_value();
+  if (revision.empty()) return;
+  backup_contract::Resolution& found = answer.resolution.emplace();
+  found.newest_revision = Number(revision);
+  found.newest = backup_contract::MakePosition({}, "initial", ToHex(kCluster), Number(revision));
+  found.points = {{"db/x/earlier/b", "initial", Number(revision),
+                   api::FormatTime(kNow - minutes(30)), false, "", found.newest}};
+  found.copies = {{.folder = "db/x/earlier", .position = found.newest, .has_origin = true}};
 }
 
 // An EtcdRestore was approved, and waits to be carried out.

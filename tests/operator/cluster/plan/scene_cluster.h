@@ -41,6 +41,8 @@ class SceneCluster {
   bool Observation(const std::string& word, const std::string& value);
   static bool Tell(const Meanings& meanings, const std::string& word);
 
+  void Resume(const std::string& revision);
+  void AddCopy(const std::string& revision);
   void AddRestoreCandidates(const std::string& names);
   void Order(const std::string& name, std::optional<api::RestoreSpec> source);
   static std::vector<model::FormerVolume> VolumesOf(const std::string& names);

@@ -71,7 +71,9 @@ class OperationStatusTest : public testing::TestWithParam<int> {
     written_.clear();
     for (const std::string& name : scene_.Names(resources::kEvents)) old_events_.insert(name);
     scene_.faults().ends = [this](const ExternalCall& call) {
-      if (call.site == "PATCH etcdclusters/status") written_.push_back(Status());
+      // The first write of a re-created EtcdCluster only copies its history from the annotations.
+      if (call.site == "PATCH etcdclusters/status" && !Status().conditions.empty())
+        written_.push_back(Status());
       return false;
     };
   }
