@@ -8,6 +8,7 @@
 #include "backup/legacy/unrecorded_history.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/origin_records.h"
+#include "backup/snapshot/timeline.h"
 
 namespace quorate::backup::snapshot {
 namespace {
@@ -27,6 +28,17 @@ std::map<std::string, const Entry*> NewestOfOtherFolders(const std::string& own,
   return newest;
 }
 
+// Whether the cluster in `folder` was restored from a backup in `source`, and so is the later one.
+Result<bool> IsRestoredFrom(objectstore::ObjectStore& store, const std::string& folder,
+                            const std::string& source) {
+  Timelines timelines = TRY(ListTimelines(store, folder));
+  for (StoredTimeline& timeline : timelines) {
+    TRY(ReadRecord(store, timeline));
+    if (timeline.record.source.starts_with(PrefixOf(source))) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
@@ -37,7 +49,13 @@ Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
   if (!IsOfManagedCluster(backup) || others.empty()) return earlier;
   const backup_contract::FolderOrigin origin = TRY(ReadOrigin(store, FolderOf(backup)));
   if (!origin.known() || IsNamedIn(origin.ancestors, "")) {
-    const Entry* const inferred = InferEarlierCluster(backup, entries);
+    std::vector<Entry> candidates = entries;
+    for (const auto& other : others) {
+      if (!TRY(IsRestoredFrom(store, other.first, FolderOf(backup)))) continue;
+      std::erase_if(candidates,
+                    [&](const Entry& entry) { return FolderAbove(entry.location) == other.first; });
+    }
+    const Entry* const inferred = InferEarlierCluster(backup, candidates);
     return inferred == nullptr ? earlier : *inferred;
   }
   if (origin.kind == backup_contract::kOriginRestore) return earlier;

@@ -7,16 +7,24 @@
 #include "operator/model/restore_record.h"
 
 namespace quorate::op::act {
+namespace {
 
 // A member has applied every committed entry once it has answered a linearizable call.
-Status Do(const Context& context, const plan::RecordRevision& /*step*/) {
+Result<std::int64_t> ReadCommittedRevision(const Context& context) {
   const auto etcd = TRY(context.Etcd());
   const std::string endpoint = etcd->endpoints().front();
   etcd->SetEndpoints({endpoint});
   TRY(context.LiveMembers(*etcd));
   const auto status = TRY(etcd->StatusOf(endpoint, context.Call()));
+  return std::max<std::int64_t>(status.header().revision(), 1);
+}
+
+}  // namespace
+
+Status Do(const Context& context, const plan::RecordRevision& step) {
   model::History history = context.desired.history;
-  model::RecordRevision(history, std::max<std::int64_t>(status.header().revision(), 1));
+  model::RecordRevision(history,
+                        step.revision != 0 ? step.revision : TRY(ReadCommittedRevision(context)));
   TRY(AnnotateCluster(context.kube, context.desired.cluster, model::WriteHistory(history)));
   return {};
 }

@@ -268,6 +268,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   facts.starts_new = start == "new" || start == "restore" || facts.recovers;
   facts.initial_cluster = kube::Annotation(pod, api::kAnnotationInitialCluster);
   facts.role = kube::Label(pod, api::kLabelRole);
+  facts.is_restored = !kube::Label(pod, "velero.io/restore-name").empty();
   facts.problem = ProblemOf(pod);
   ReadServer(pod, facts);
   facts.pull.alias = kube::Annotation(pod, api::kAnnotationImageAlias);

@@ -86,12 +86,15 @@ Status ChooseStore(const std::string& ns, kube::Reader& reader, plan::RestoreSou
 }
 
 // A container reads the root Secret only when it starts, and may then wait for days.
-Result<std::string> DigestOfLogin(const api::EtcdCluster& cluster, kube::Reader& reader) {
+Status AddLogin(const api::EtcdCluster& cluster, kube::Reader& reader,
+                plan::RestoreSource& source) {
   const model::RestoredLogin login = model::RestoredLoginOf(cluster);
-  if (login == model::RestoredLogin::kUnchanged) return std::string();
-  if (login == model::RestoredLogin::kRefused) return std::string("-anonymous");
+  if (login == model::RestoredLogin::kRefused) source.store_digest += "-anonymous";
+  if (login != model::RestoredLogin::kSet) return {};
   const pki::RootSecret root = TRY(pki::ReadRootSecret(reader, cluster));
-  return "-root" + (root.stored ? kube::ResourceVersion(*root.stored) : "");
+  source.store_digest += "-root" + (root.stored ? kube::ResourceVersion(*root.stored) : "");
+  source.lacks_root_secret = !root.stored;
+  return {};
 }
 
 }  // namespace
@@ -141,7 +144,7 @@ Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube
   // A target that waits is created again for another member's pod, which is then tried first.
   if (!desired.history.order && !bootstrap->handover.empty())
     source.store_digest += "-" + desired.revision;
-  source.store_digest += TRY(DigestOfLogin(desired.cluster, reader));
+  TRY(AddLogin(desired.cluster, reader, source));
   source.revision_bump = model::RevisionBumpOf(desired.history.last_restore);
   return source;
 }

@@ -73,7 +73,8 @@ struct PodFacts {
   std::string store_digest;      // RestoreSource::store_digest when it was created; "": none
   RestoreReport restore{};
   ImageFacts pull{};
-  std::string zone{};  // of its node; "": not known
+  std::string zone{};        // of its node; "": not known
+  bool is_restored = false;  // Velero has made it from a saved manifest
 
   bool operator==(const PodFacts&) const = default;
 };
@@ -143,7 +144,8 @@ struct RestoreSource {
   // none.
   std::string copy_store;
   std::string note;  // sentence: why store_name is the backup's second store; "": it is the first
-  bool is_store_reached = false;  // by one of its own pods
+  bool is_store_reached = false;   // by one of its own pods
+  bool lacks_root_secret = false;  // so the restore would give root a new password
 
   bool operator==(const RestoreSource&) const = default;
 };

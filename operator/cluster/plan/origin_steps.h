@@ -4,6 +4,7 @@
 // Thread: values.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "operator/model/position.h"
@@ -13,6 +14,7 @@ namespace quorate::op::plan {
 // Reads the revision of members that have started on earlier data, and records it.
 struct RecordRevision {
   static constexpr std::string_view kName = "RecordRevision";
+  std::int64_t revision = 0;  // 0: the members are asked
 };
 struct RecordComparison {
   static constexpr std::string_view kName = "RecordComparison";

@@ -86,7 +86,9 @@ std::optional<api::LocalRef> StoreForBase(const BaseBackupInput& input,
   // Otherwise a moved cluster would have only the final backup in the folder of its source.
   const auto& bootstrap = cluster.spec.bootstrap;
   if (!bootstrap || bootstrap->handover.empty() || !bootstrap->restore) return std::nullopt;
-  return bootstrap->restore->store_ref;
+  const std::optional<api::LocalRef>& store = bootstrap->restore->store_ref;
+  const auto is_named = [&](const auto& one) { return store && one.meta.name == store->name; };
+  return std::ranges::any_of(input.stores, is_named) ? store : std::nullopt;
 }
 
 // A store that still gets copies must learn of a new timeline, or a restore from it reuses

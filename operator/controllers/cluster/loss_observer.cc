@@ -303,7 +303,11 @@ Status LossObserver::Ask(const plan::View& view, const Subject& subject, Questio
     question.since = view.now();
     return jobs_.Delete(job);
   }
-  if (!question.answer && view.now() >= question.since + kAnswerTimeout) {
+  // While an archive is watched, the last answer decides nothing.
+  const bool is_overdue = question.is_watching
+                              ? view.now() >= question.since + kAskSourceAgainAfter + kAnswerTimeout
+                              : !question.answer && view.now() >= question.since + kAnswerTimeout;
+  if (is_overdue) {
     const auto* running = job.As<backup::JobRunning>();
     const bool has_problem = running != nullptr && !running->problem.empty();
     question.answer = NoAnswer("NoAnswer", "pod " + name + " has not finished" +

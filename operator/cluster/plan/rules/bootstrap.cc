@@ -18,6 +18,7 @@
 #include "operator/cluster/plan/rules/bootstrap.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
@@ -33,6 +34,13 @@ namespace quorate::op::plan {
 namespace {
 
 constexpr PlanMaker kBootstrap{"bootstrap", api::Operation::kBootstrap};
+
+// A tool that creates the Secret late would overwrite the only copy of a generated password.
+bool MayGetRootSecret(const View& view) {
+  constexpr std::chrono::seconds kSecretArrivalTime{60};
+  return view.observed().restore.lacks_root_secret &&
+         view.desired().cluster.meta.created > view.now() - kSecretArrivalTime;
+}
 
 bool Restores(const View& view) {
   return view.spec().bootstrap && view.spec().bootstrap->restore;
@@ -98,6 +106,11 @@ Verdict ComeBackSealed(const View& view) {
   }
   if (pod || seed->volume()->terminating) return std::nullopt;  // RecreatePod does it
   CreatePod step = PodOf(view, *seed);
+  if (step.start == Start::kRestore && MayGetRootSecret(view)) {
+    return kBootstrap.WaitBriefly(
+        view, name, why,
+        "the root Secret, for up to a minute; without it, root gets a new password");
+  }
   step.source = SourceForMissingPod(view, *seed);
   return WaitIfRefused(view, kBootstrap.Act(step, name, why));
 }
@@ -153,8 +166,12 @@ bool AwaitsHandover(const View& view, const PodFacts& pod) {
 
 // The pod has the store's settings in its spec, so restarting its container repeats the failure.
 bool FailsWithOldStore(const View& view, const PodFacts& pod) {
-  return (!pod.problem.empty() || AwaitsHandover(view, pod)) && !pod.terminating &&
-         !pod.store_digest.empty() && pod.store_digest != view.observed().restore.store_digest;
+  const std::string& digest = view.observed().restore.store_digest;
+  // An operator of 0.6 left out the revision. Its pod may be restoring while the source is stopped.
+  const bool waits =
+      AwaitsHandover(view, pod) && pod.store_digest + "-" + view.desired().revision != digest;
+  return (!pod.problem.empty() || waits) && !pod.terminating && !pod.store_digest.empty() &&
+         pod.store_digest != digest;
 }
 
 std::string SourceOfSeed(const VolumeFacts& volume) {

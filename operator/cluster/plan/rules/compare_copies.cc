@@ -17,6 +17,7 @@
 #include "operator/cluster/plan/ranking.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/model/origin.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -102,6 +103,19 @@ Verdict ChooseCopy(const View& view, const OwnData& own, const std::vector<Other
                                 "", "the volumes lack writes of " + NameCopies(others), ""));
 }
 
+// The last revision that is known to be the origin's, if the members may have later ones of their
+// own. Taking those for the origin's would hide as many of its newer writes.
+std::optional<std::int64_t> RevisionBeforeClients(const View& view) {
+  const backup_contract::FolderOrigin& origin = view.desired().history.position.origin;
+  const bool has_served = std::ranges::any_of(view.members(), [](const MemberView& member) {
+    return member.pod() != nullptr && member.pod()->is_restored && member.pod()->role == "voter";
+  });
+  if (!has_served || !ComparisonOf(view).holds_clients || origin.ancestors.empty() ||
+      !origin.ancestors.front().position.known())
+    return std::nullopt;
+  return std::max<std::int64_t>(origin.ancestors.front().position.revision(), 1);
+}
+
 }  // namespace
 
 bool KeepsItsClients(const View& view) {
@@ -113,6 +127,12 @@ bool KeepsItsClients(const View& view) {
 Verdict ReadRevision(const View& view) {
   if (!view.formed() || !view.HasQuorum() || !model::AwaitsRevision(view.desired().history))
     return std::nullopt;
+  if (const auto revision = RevisionBeforeClients(view)) {
+    return kCompareFirst.Act(
+        RecordRevision{*revision}, "",
+        "the pods were restored with their labels, so clients may have written "
+        "since; only the revision that the volumes record is certain");
+  }
   return kCompareFirst.Act(RecordRevision{}, "",
                            "the members have started on earlier data, and get clients once its "
                            "revision is on record");
@@ -132,7 +152,10 @@ Verdict CompareCopies(const View& view) {
   if (holds_clients && std::ranges::any_of(others, &OtherCopy::blocks))
     return ChooseCopy(view, own, others);
   if (Verdict restore = StartChosenCopy(view, OfferOtherCopies(view))) return restore;
-  const RecordComparison step = CompareWithAnswers(view, others);
+  RecordComparison step = CompareWithAnswers(view, others);
+  // Older backup pods store a timeline without its fork, and readers take that for a decision
+  // against the other copy.
+  step.forks &= model::HasToolsOf(view.spec(), model::kOriginRelease);
   if (step.comparison == ComparisonOf(view)) return std::nullopt;
   return (holds_clients ? kCompareFirst : kCompareRoutine)
       .Act(step, "",

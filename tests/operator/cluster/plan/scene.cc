@@ -368,6 +368,8 @@ class Scene {
       slot_.pod->node_silent_since = kNow - minutes(Number(value));
       slot_.pod->ready = false;
       slot_.server.reset();
+    } else if (word == "velero") {
+      slot_.pod->is_restored = true;
     } else if (word == "role") {
       slot_.pod->role = value;
     } else {
