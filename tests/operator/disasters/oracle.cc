@@ -21,6 +21,17 @@ bool NamesLoss(const std::string& risk) {
   return risk != "FailedBefore";
 }
 
+// The user reads the description, whatever the field `time` says.
+std::optional<api::Time> FindStatedTime(const std::string& description) {
+  for (const std::string phrase : {"Writes after ", "Writes between "}) {
+    const std::size_t at = description.find(phrase);
+    if (at == std::string::npos) continue;
+    const std::string rest = description.substr(at + phrase.size());
+    return api::ParseTime(rest.substr(0, rest.find(' ')));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::set<std::string> RisksOf(const Json& choice) {
@@ -132,10 +143,8 @@ void Drill::CheckStatedLoss(const Json& choice, WriteId state) {
   const std::vector<WriteId> lost = ledger_.FindMissing(state, last_write_);
   const std::string id = kube::Text(choice, "/id");
   const std::string text = kube::Text(choice, "/description");
-  const auto time = api::ParsePreciseTime(kube::Text(choice, "/time"));
-  const bool names_time = time && (text.find("Writes after") != std::string::npos ||
-                                   text.find("Writes between") != std::string::npos);
-  if (!names_time || lost.empty()) return;
+  const auto time = FindStatedTime(text);
+  if (!time || lost.empty()) return;
   Count("a stated loss is true");
   // The time may be by another site's clock.
   if (ledger_.TimeOf(lost.front()) + std::chrono::abs(options_.clock_skew) + seconds(1) < *time) {
