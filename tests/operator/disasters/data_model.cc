@@ -113,6 +113,12 @@ void DataModel::EraseStore(const std::string& store) {
   has_lost_objects_ = true;
 }
 
+void DataModel::EraseFolder(const std::string& folder) {
+  CHECK(io::RemoveTree(disk, io::JoinPath(DirectoryOf(kFirstStore), folder)).ok());
+  ForgetDeletedObjects();
+  has_lost_objects_ = true;
+}
+
 void DataModel::SetStoreReachable(bool reachable) {
   store_reachable_ = reachable;
   disk.ClearFaults();

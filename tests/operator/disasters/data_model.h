@@ -52,7 +52,8 @@ class DataModel {
   std::optional<std::string> DamageObject(sim::Prng& random);
   void DamageNewestSegment();
   void EraseStore(const std::string& store);
-  void ReplaceKey();  // no encrypted object can be read afterwards
+  void EraseFolder(const std::string& folder);  // of the first store
+  void ReplaceKey();                            // no encrypted object can be read afterwards
   const std::string& key() const { return key_; }
   void SetStoreReachable(bool reachable);  // the first one
   bool store_reachable() const { return store_reachable_; }

@@ -61,6 +61,13 @@ void Drill::HoldBaseBackups(bool hold) {
   });
 }
 
+void Drill::SuspendSchedule() {
+  Log("* the schedule is suspended");
+  scene().api.Mutate(resources::kEtcdBackupSchedules, {site_->ns(), kSchedule},
+                     [](Json& schedule) { schedule["spec"]["suspend"] = true; });
+  Disturb(io::Clock::Instant::max());
+}
+
 void Drill::DamageObject() {
   if (const auto path = model_.DamageObject(random_)) Log("* damaged " + *path);
 }

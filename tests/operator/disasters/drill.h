@@ -61,6 +61,7 @@ class Drill {
   void AwaitAllMembers();
   void TakeBackup();
   void HoldBaseBackups(bool hold);
+  void SuspendSchedule();  // the store owes no later write
   void DamageObject();
   void DamageNewestSegment() { model_.DamageNewestSegment(); }
   void LoseKey();
@@ -109,6 +110,8 @@ class Drill {
   // The peer runs a copy, which is re-created once and then deleted. Its volumes stay.
   void TryMove(bool writes);
   void DeletePeerCluster();
+  // Deletes all objects of the peer's name from the first store, also those of its handovers.
+  void ErasePeerFolder();
   void MoveByHibernation(const PlannedStop& stop);
   void HandOver(bool target_first, std::uint64_t outage_seconds = 0);
   // The move is completed instead if the target has taken the data by then.

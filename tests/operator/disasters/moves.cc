@@ -37,6 +37,12 @@ void Drill::DeletePeerCluster() {
   Work(2);
 }
 
+void Drill::ErasePeerFolder() {
+  Log("* the objects below " + peer_->folder() + " are deleted");
+  model_.EraseFolder(peer_->folder());
+  acknowledged_.clear();
+}
+
 void Drill::StartTarget(const std::string& handover) {
   Log("* creating the target " + peer_->folder());
   planned_.manifest_of_peer = nullptr;
