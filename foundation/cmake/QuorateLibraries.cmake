@@ -16,9 +16,14 @@
 # The libraries of QUORATE_SIMULATED_LIBRARIES are compiled a second time as quorate::<name>_sim, with QUORATE_SIMULATED
 # defined. That turns on the fault injection points of foundation/base/site.h and the mutants of tests/mutants/README.md.
 # A program links either a library or its variant, never both. A variant is built only when a test links it.
+#
+# The libraries of QUORATE_PLANTED_LIBRARIES have mutants, but no fault injection points. Their second compilation is the object
+# library quorate::<name>_planted. A program that links it takes nothing from the ordinary archive, so the libraries that use
+# this one need no variant.
 
 set(QUORATE_SIMULATED_LIBRARIES raft wire wal snapshot storage mvcc lease auth membership watch apply peer node reads guard
   statemachine)
+set(QUORATE_PLANTED_LIBRARIES backup_contract backup_retention backup_archive operator_plan)
 
 # The other top-level directories whose libraries each one may use.
 set(QUORATE_BELOW_foundation)
@@ -73,6 +78,8 @@ function(quorate_library name)
       set(L_SIM_USES ${L_USES})
     endif()
     quorate_simulated_library(${name} "${L_SIM_SOURCES}" "${L_SIM_USES}" "${L_LINKS}")
+  elseif(name IN_LIST QUORATE_PLANTED_LIBRARIES)
+    quorate_planted_library(${name} "${L_SOURCES}" "${L_USES}" "${L_LINKS}")
   endif()
   quorate_join(${name} L_SOURCES)
   add_library(quorate_${name} STATIC ${L_SOURCES})
@@ -102,8 +109,20 @@ function(quorate_simulated_library name sources uses links)
   add_library(quorate::${name}_sim ALIAS quorate_${name}_sim)
 endfunction()
 
+function(quorate_planted_library name sources uses links)
+  quorate_plant_bugs(${name} sources)
+  quorate_join(${name}_planted sources)
+  add_library(quorate_${name}_planted OBJECT EXCLUDE_FROM_ALL ${sources})
+  add_library(quorate::${name}_planted ALIAS quorate_${name}_planted)
+  target_compile_definitions(quorate_${name}_planted PRIVATE QUORATE_SIMULATED)
+  quorate_optimize(quorate_${name}_planted)
+  quorate_use_precompiled(quorate_${name}_planted "${uses}" "${links}")
+  list(TRANSFORM uses PREPEND "quorate::")
+  target_link_libraries(quorate_${name}_planted PRIVATE ${uses} quorate::options ${links})
+endfunction()
+
 # quorate_plant_bugs(<library> <variable>): the variable lists the library's sources. If tests/mutants/edits/<library>.txt has bugs for
-# one of them, a copy with these bugs takes its place. The build makes the copy, and only the simulated variant has it.
+# one of them, a copy with these bugs takes its place. The build makes the copy, and only the library's variant has it.
 function(quorate_plant_bugs library variable)
   set(edits "tests/mutants/edits/${library}.txt")
   set(script "${PROJECT_SOURCE_DIR}/tests/mutants/plant.cmake")
@@ -125,7 +144,7 @@ function(quorate_plant_bugs library variable)
     cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
     list(FIND sources "${source}" at)
     if(at EQUAL -1)
-      message(FATAL_ERROR "${edits} has a bug for ${file}, which is no source of quorate::${library}_sim")
+      message(FATAL_ERROR "${edits} has a bug for ${file}, which is no source of the variant of quorate::${library}")
     endif()
     set(copy "generated/planted/${file}")
     list(TRANSFORM sources REPLACE "^.+$" "${PROJECT_BINARY_DIR}/${copy}" AT ${at})

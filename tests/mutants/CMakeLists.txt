@@ -11,7 +11,7 @@ function(quorate_mutants name)
   endforeach()
   add_executable(mutants_${name} ${objects})
   set_target_properties(mutants_${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
-  target_link_libraries(mutants_${name} PRIVATE quorate::mutants_main ${M_USES} quorate::test_support GTest::gmock)
+  target_link_libraries(mutants_${name} PRIVATE quorate::mutants_main ${M_USES} quorate::test_support ${M_LINKS} GTest::gmock)
 endfunction()
 
 quorate_mutants(raft TESTS raft model USES raft_sim wire_sim)
@@ -26,10 +26,17 @@ quorate_mutants(snapshot TESTS snapshot USES snapshot_sim storage_sim bolt sim)
 quorate_mutants(node TESTS node USES node_sim sim)
 quorate_mutants(peer TESTS peer_pure USES peer_sim sim)
 quorate_mutants(guard TESTS guard USES guard_sim sim)
+list(TRANSFORM QUORATE_PLANTED_LIBRARIES APPEND _planted OUTPUT_VARIABLE planted)
+quorate_mutants(disasters TESTS operator_disasters
+  USES ${planted} scene ctl_app backup_archive backup_offline bolt mvcc sim_cluster sim io base LINKS vendor::mimalloc)
 
 # A part of the bank in every run, another one each day and commit; all of it by tests/mutants/run --all.
 add_test(NAME mutants.some COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 20)
 set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 180 COST 20
+  ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
+# The oracle of the disasters must be able to fail, so its bugs are checked in every run.
+add_test(NAME mutants.disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of disasters)
+set_tests_properties(mutants.disasters PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 35
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 add_test(NAME mutants.names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --names)
 set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)
