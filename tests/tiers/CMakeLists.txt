@@ -75,6 +75,8 @@ quorate_slow_test(seeds.operator QUORATE_SEEDS=10000 $<TARGET_FILE:operator_scen
 quorate_slow_test(seeds.operator_with_servers QUORATE_SEEDS=1000 $<TARGET_FILE:operator_whole_test>)
 quorate_slow_test(seeds.disasters QUORATE_SEEDS=150 $<TARGET_FILE:operator_disasters_test>)
 set_tests_properties(seeds.disasters PROPERTIES COST 2000)  # the longest of its batch starts first
+quorate_slow_test(seeds.sequences QUORATE_SEQUENCES=0 $<TARGET_FILE:operator_disasters_test> --gtest_filter=SequencesTest.*)
+quorate_slow_test(seeds.newest_copy QUORATE_EVENTS=5 QUORATE_SEEDS=100000 $<TARGET_FILE:operator_newest_copy_test>)
 quorate_slow_test(seeds.backup_histories QUORATE_HISTORIES=10000 $<TARGET_FILE:backup_histories_test>)
 quorate_slow_test(seeds.backup_databases QUORATE_RUNS=1000 $<TARGET_FILE:backup_databases_test>)
 quorate_slow_test(seeds.backup_faults QUORATE_RUNS=5000 $<TARGET_FILE:backup_faults_test>)
