@@ -47,10 +47,13 @@ backup:
   verification: Restore
   # Archive every change, for point-in-time recovery.
   archive: false
+  # Whenever the cluster is created, take the newest copy of its data, from its volumes or from the store. It starts empty
+  # only if there is no copy. Recommended for production. restoreNewest and move.receive take precedence.
+  continue: false
   # Create the cluster from its newest state in the store, including the archive. It is read only at creation.
   restoreNewest: false
-  # With restoreNewest, the folder NAMESPACE/NAME, if the cluster had another namespace or name. Without it, one backup
-  # or snapshot file to create the cluster from, without the writes archived after it.
+  # With continue or restoreNewest, the folder NAMESPACE/NAME, if the cluster had another namespace or name. Without them,
+  # one backup or snapshot file to create the cluster from, without the writes archived after it.
   restoreFrom: ""
 
 move:

@@ -43,6 +43,7 @@ properties:
       retention: {crd: etcdbackupschedules.retention}
       verification: {crd: etcdbackupschedules.verification.mode}
       archive: {type: boolean}
+      continue: {type: boolean}
       restoreNewest: {type: boolean}
       restoreFrom: {type: string}
   move:

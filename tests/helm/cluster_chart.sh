@@ -80,6 +80,22 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
     "$(render orders "$CHART" --set backup.existingStore=s,backup.restoreFrom=a/b,move.receive=there,move.handOver=back |
       query 'select(.kind == "EtcdCluster").spec | [.bootstrap.handover, .bootstrap.restore.path, .handover]')"
 
+  bootstrap_with() {
+    render orders "$CHART" --set "backup.existingStore=s,backup.continue=true$1" |
+      query 'select(.kind == "EtcdCluster").spec.bootstrap | [.continueFrom, .restore.newest]'
+  }
+  expect "a continued cluster" '[{"storeRef":{"name":"s"}},null]' "$(bootstrap_with '')"
+  expect "one that had another name" '[{"path":"a/b","storeRef":{"name":"s"}},null]' "$(bootstrap_with ,backup.restoreFrom=a/b)"
+  expect "the target of a move" '[null,true]' "$(bootstrap_with ,move.receive=x)"
+  expect "a restore that must not start empty" '[null,true]' "$(bootstrap_with ,backup.restoreNewest=true)"
+  rejects 'needs backup.store' --set backup.continue=true
+  for path in a/b/latest snapshots/etcd.db; do
+    rejects 'must be a NAMESPACE/NAME' --set "backup.existingStore=s,backup.continue=true,backup.restoreFrom=$path"
+  done
+  for field in adopt=false restore.backupRef.name=b 'migrateFrom.endpoints={http://old:2379}'; do
+    rejects 'backup.continue excludes' --set "backup.existingStore=s,backup.continue=true,spec.bootstrap.$field"
+  done
+
   rejects 'need backup.store' --set backup.restoreNewest=true
   rejects 'need backup.store' --set move.handOver=x
   rejects 'a new name' --set backup.existingStore=s,move.handOver=x,move.receive=x

@@ -268,6 +268,30 @@ class ClusterValuesTest(unittest.TestCase):
             with api_server(crd) as flags, self.assertRaisesRegex(HelmError, "CRDs of 0.6"):
                 render(EVERY_KIND + f"\nmove: {{{side}: x}}", *flags)
 
+    def test_helm_3_fails_if_the_crd_would_drop_continue_from(self) -> None:
+        values = "backup: {existingStore: s, continue: true}"
+        crd = yaml.safe_load((ROOT / "crds/etcdclusters.yaml").read_text())
+        with api_server(crd) as flags:
+            live = render(values, *flags)["EtcdCluster"]
+        with api_server(live, forbidden=crd["metadata"]["name"]) as flags:
+            render(values, "--is-upgrade", *flags)
+        spec = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]
+        del spec["properties"]["bootstrap"]["properties"]["continueFrom"]
+        if subprocess.check_output([sys.argv[1], "version", "--short"], text=True).startswith("v3."):
+            with api_server(crd) as flags, self.assertRaisesRegex(HelmError, "CRDs of 0.7"):
+                render(values, *flags)
+        else:  # the API server refuses it; see tests/e2e/cases/upgrade_0_6.sh
+            with api_server(forbidden=crd["metadata"]["name"]) as flags:
+                render(values, *flags)
+
+    def test_the_notes_recommend_to_continue(self) -> None:
+        advice = "Set backup.continue=true"
+        with api_server() as flags:
+            self.assertIn(advice, notes("backup: {existingStore: s}", *flags))
+            self.assertNotIn(advice, notes("", *flags))
+            self.assertNotIn("backup.continue", notes("backup: {existingStore: s, continue: true}", *flags))
+            self.assertIn("no effect", notes("backup: {existingStore: s, continue: true, restoreNewest: true}", *flags))
+
     def test_an_install_fails_while_an_object_is_being_deleted(self) -> None:
         objects = render(EVERY_KIND)
         for kind in KINDS:

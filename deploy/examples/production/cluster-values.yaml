@@ -14,6 +14,7 @@ backup:
       secretRef: {name: backup-keys}
       key: key-1
   archive: true
+  continue: true
 spec:
   scheduling:
     antiAffinity: Required

@@ -29,6 +29,9 @@ spec:
     antiAffinity: Required
   auth:
     enabled: false  # enable it once every application has an EtcdUser
+  bootstrap:
+    continueFrom:
+      storeRef: {name: orders}
   archive:
     storeRef: {name: orders}
   deletionProtection: true

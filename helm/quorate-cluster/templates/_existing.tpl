@@ -77,3 +77,20 @@ cluster-wide permission, so that is left out once the cluster has one of these f
   {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /*
+A CRD of 0.6 drops spec.bootstrap.continueFrom, and the cluster would start empty beside its backups. Helm 4 needs no
+permission to read the CRD, because its server-side apply refuses an unknown field.
+*/}}
+{{- define "quorate-cluster.failIfContinueIsUnknown" -}}
+{{- include "quorate-cluster.lookUpExisting" . }}
+{{- $isKnown := default dict .existing.cluster | dig "spec" "bootstrap" "continueFrom" "" }}
+{{- if and (hasPrefix "v3." .Capabilities.HelmVersion.Version) (hasKey .existing "cluster") (not $isKnown) }}
+  {{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "etcdclusters.quorate.dev" }}
+  {{- range dig "spec" "versions" list $crd }}
+    {{- if not (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "bootstrap" "properties" "continueFrom" "" .) }}
+      {{- fail "backup.continue needs the operator and the CRDs of 0.7 or later; upgrade them first" }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}

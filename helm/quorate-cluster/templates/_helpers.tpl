@@ -22,8 +22,16 @@
 {{- .existingStore }}
 {{- else if or .archive .restoreNewest .restoreFrom }}
 {{- fail "backup.archive, backup.restoreNewest and backup.restoreFrom need backup.store or backup.existingStore" }}
+{{- else if .continue }}
+{{- fail "backup.continue needs backup.store or backup.existingStore" }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Non-empty if backup.continue is in effect. It yields to the values that ask for a restore, which never start empty. */}}
+{{- define "quorate-cluster.continues" -}}
+{{- $values := include "quorate-cluster.values" . | fromJson }}
+{{- if and $values.backup.continue (not (or $values.backup.restoreNewest $values.move.receive)) }}yes{{ end }}
 {{- end }}
 
 {{- /*
@@ -91,7 +99,17 @@ annotations:
 {{- $_ := set $spec "handover" (dict "name" . "storeRef" (dict "name" $store)) }}
 {{- end }}
 {{- $newest := or $values.backup.restoreNewest $values.move.receive }}
-{{- if or $newest $values.backup.restoreFrom }}
+{{- if include "quorate-cluster.continues" . }}
+{{- $source := dict "storeRef" (dict "name" $store) }}
+{{- with $values.backup.restoreFrom }}
+{{- /* Without dots, so that a file such as snapshots/etcd.db is not taken for an empty folder. */}}
+{{- if not (regexMatch "^[a-z0-9][-a-z0-9]*/[a-z0-9][-a-z0-9]*$" .) }}
+{{- fail "with backup.continue, backup.restoreFrom must be a NAMESPACE/NAME; to restore one backup or file, set backup.continue to false" }}
+{{- end }}
+{{- $_ := set $source "path" . }}
+{{- end }}
+{{- $_ := set $spec "bootstrap" (dict "continueFrom" $source) }}
+{{- else if or $newest $values.backup.restoreFrom }}
 {{- $folder := printf "%s/%s" .Release.Namespace (include "quorate-cluster.name" .) }}
 {{- $restore := dict "storeRef" (dict "name" $store) "path" (default $folder $values.backup.restoreFrom) }}
 {{- if $newest }}{{ $_ := set $restore "newest" true }}{{ end }}
@@ -109,6 +127,11 @@ annotations:
 {{- /* A null in spec removes what another value has set, so spec is merged before it is converted. */}}
 {{- $spec = mergeOverwrite $spec (default dict .Values.spec | toJson | fromJson) }}
 {{- include "quorate-cluster.convert" (dict "value" $spec "path" ".spec" "conversions" (.Files.Get "files/conversions.json" | fromJson)) }}
+{{- with and (include "quorate-cluster.continues" .) $spec.bootstrap }}
+{{- if and .continueFrom (or .restore .migrateFrom (eq (toString .adopt) "false")) }}
+{{- fail "backup.continue excludes restore, migrateFrom and adopt: false in spec.bootstrap; remove them, or set backup.continue to false" }}
+{{- end }}
+{{- end }}
 {{- if not $spec.auth }}{{ $_ := set $spec "auth" $auth }}{{ end }}
 {{- if not (include "quorate-cluster.ignoresGlobal" .) }}
 {{- $spec = mergeOverwrite (include "quorate-cluster.globalSpec" . | fromJson) $spec }}

@@ -1,4 +1,5 @@
-{{- if or (.Values.move).receive (.Values.move).handOver }}{{ include "quorate-cluster.failIfMoveIsUnknown" . }}{{ end -}}
+{{- if or (.Values.move).receive (.Values.move).handOver }}{{ include "quorate-cluster.failIfMoveIsUnknown" . }}{{ end }}
+{{- if include "quorate-cluster.continues" . }}{{ include "quorate-cluster.failIfContinueIsUnknown" . }}{{ end -}}
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

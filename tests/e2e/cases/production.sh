@@ -7,10 +7,10 @@
 EXAMPLE=$ROOT/deploy/examples/production
 tidy_up() { kn patch etcdcluster orders --type=merge -p '{"spec": {"deletionProtection": false, "deletion": null}}' &>/dev/null || true; }
 
-# The specs with the API server's defaults. Only the chart needs spec.bootstrap, to resume on kept volumes.
+# The specs with the API server's defaults. The chart always adds adoptIfPresent, which continueFrom implies.
 accepted_specs() {
   kn create --dry-run=server -f - -o json |
-    jq -ces 'map(select(.kind | startswith("Etcd")) | {(.kind): (.spec | del(.bootstrap))}) | add'
+    jq -ces 'map(select(.kind | startswith("Etcd")) | {(.kind): (.spec | del(.bootstrap.adoptIfPresent))}) | add'
 }
 from_manifest=$(accepted_specs <"$EXAMPLE/cluster.yaml")
 from_chart=$("$PARTS/helm" template orders "$ROOT/helm/quorate-cluster" -n "$NS" --no-hooks -f "$EXAMPLE/cluster-values.yaml" |
