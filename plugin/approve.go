@@ -301,7 +301,8 @@ func (a approval) progressOf(chosen choice, c *cluster) progress {
 			(status.Operation == nil || status.Operation.Type != "Update")
 	case "Reopen":
 		current.done = (current.done || c.Spec.Replicas == 0) && !c.isHandingOver()
-	case "UndoRecovery":
+	}
+	if chosen.isOffer() {
 		current.done = current.done && c.Metadata.Annotations[a.annotation] != chosen.ID
 	}
 	return current

@@ -90,6 +90,30 @@ func TestTheUndoOfARecoveryIsNeverTheDefault(t *testing.T) {
 	api.wrote("etcdrestores/r approve=plan-r", "etcdclusters/c approve=plan-u")
 }
 
+func TestOtherDataIsOfferedButNeverTheDefault(t *testing.T) {
+	for _, condition := range []string{"OtherDataExists", "EarlierClusterFound"} {
+		api := newFakeAPI(t)
+		status := `status: {conditions: [{type: Ready, status: "True"}, {type: ` + condition + `, status: "True", message: newer}],
+  choices: [{id: plan-o, action: Restore}]}`
+		api.set("etcdclusters/c", status)
+		api.run("status c", 0, "Offer: a restore of the other data", "etcdcluster/c --choice plan-o", condition+": newer")
+		api.run("approve", 0, "Nothing is waiting")
+		api.run("approve c --yes", 1, "--choice plan-o")
+		api.run("approve c --yes --backup latest", 1, "applies only after a loss")
+		api.set("etcdrestores/r", plannedRestore)
+		api.run("approve c --yes --wait=false", 0)
+		api.run("approve c --yes --wait=false --choice plan-o", 0)
+		api.wrote("etcdrestores/r approve=plan-r", "etcdclusters/c approve=plan-o")
+	}
+}
+
+func TestARestoreAfterALossIsTheDefaultAlthoughOtherDataExists(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", strings.Replace(quorumLoss, "{summary", `{conditions: [{type: OtherDataExists, status: "True"}], summary`, 1))
+	api.run("approve c --yes --wait=false", 0)
+	api.wrote("etcdclusters/c approve=plan-a")
+}
+
 func TestAnUpdateSaysWhatItChanges(t *testing.T) {
 	api := newFakeAPI(t)
 	api.set("etcdclusters/c", waitingUpdate)

@@ -11,7 +11,7 @@ import (
 )
 
 // isOffer is true if nothing waits for the choice. It is never taken unless the user names it.
-func (c choice) isOffer() bool { return c.Action == "UndoRecovery" }
+func (c choice) isOffer() bool { return c.Action == "UndoRecovery" || c.isOtherCopy }
 
 // followsLoss is true for the choices of a cluster that is down.
 func (c choice) followsLoss() bool { return !c.isOffer() && c.Action != "Update" }
@@ -47,6 +47,9 @@ func (c choice) loss(now time.Time) string {
 }
 
 func (c choice) subject() string {
+	if c.isOtherCopy {
+		return "a restore of the other data"
+	}
 	switch c.Action {
 	case "Undo":
 		return "an undo of the last restore"

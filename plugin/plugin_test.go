@@ -26,7 +26,7 @@ func TestEveryFieldThatThePluginReadsIsInItsCRD(t *testing.T) {
 			return
 		}
 		for field := range goType.Fields() {
-			found := field.Anonymous
+			found := field.Anonymous || !field.IsExported()
 			for name, inner := range schema["properties"].(map[string]any) {
 				if strings.EqualFold(name, field.Name) {
 					found = true

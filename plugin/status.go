@@ -125,6 +125,10 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 			line("Approval", fmt.Sprintf("%s is waiting: %s", one.choices[0].subject(), one.command(c.Metadata.Namespace)))
 		}
 	}
+	if i := slices.IndexFunc(status.Choices, func(one choice) bool { return one.isOtherCopy }); i >= 0 {
+		offer := status.Choices[i]
+		line("Offer", fmt.Sprintf("%s: %s --choice %s", offer.subject(), clusterApproval(c).command(c.Metadata.Namespace), offer.ID))
+	}
 	for _, one := range allRestores {
 		finished := one.Status.Phase == "Completed" || one.Status.Phase == "Failed"
 		if one.Spec.ClusterRef.Name == c.Metadata.Name && !finished && restoreApproval(&one) == nil {

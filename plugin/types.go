@@ -50,6 +50,7 @@ type choice struct {
 	DiscardedRevisions                                          *int64 // nil if it is unknown
 	Risks                                                       []string
 	Undoable                                                    bool
+	isOtherCopy                                                 bool // it would replace the data of a cluster that serves
 }
 
 type cluster struct {
@@ -92,6 +93,21 @@ type cluster struct {
 		Fleet                                                             struct{ Defaults map[string]any }
 		Conditions                                                        conditions
 	}
+}
+
+// UnmarshalJSON marks the restores that the operator offers without waiting for them.
+func (c *cluster) UnmarshalJSON(text []byte) error {
+	type fields cluster
+	if err := json.Unmarshal(text, (*fields)(c)); err != nil {
+		return err
+	}
+	status := &c.Status
+	waits := status.Plan.WaitReason == "RestoreApproval" || status.Plan.WaitReason == "RecoveryApproval"
+	hasOthers := status.Conditions.isTrue("OtherDataExists") || status.Conditions.isTrue("EarlierClusterFound")
+	for i, one := range status.Choices {
+		status.Choices[i].isOtherCopy = one.Action == "Restore" && hasOthers && !waits
+	}
+	return nil
 }
 
 // folder is where the cluster writes in a store. Earlier clusters with its name have folders beside it.
