@@ -84,6 +84,9 @@ func (m *move) targetManifest(source map[string]any, plan *movePlan) (*unstructu
 		plan.note("The defaults of EtcdFleet %s become part of the target's spec.", textAt(status, "fleet", "name"))
 	}
 	keepReachedSettings(spec, status)
+	if text := describeReplacedContinuation(spec, m.to.namespace, m.name); text != "" {
+		plan.note("%s", text)
+	}
 	makeStartable(spec)
 	if members := len(m.source.Status.Members); spec["replicas"] == nil {
 		spec["replicas"] = float64(cmp.Or(members, 3))

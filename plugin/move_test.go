@@ -131,6 +131,14 @@ status: {phase: Hibernated, conditions: [], members: [{}], defaults: 2-history, 
 	}
 }
 
+func TestTheTargetOfAContinuedClusterWaitsForTheHandover(t *testing.T) {
+	all := newFakeSites(t)
+	all.a.patch("etcdclusters/c", "spec: {bootstrap: {continueFrom: {storeRef: {name: s}}}}")
+	all.a.run(moveThere, 0, "spec.bootstrap.restore in place of continueFrom")
+	all.b.has("etcdclusters/c", "spec bootstrap continueFrom", "")
+	all.onlyServing(all.b)
+}
+
 func TestADryRunPrintsBothCommitsAndNoSecret(t *testing.T) {
 	all := newFakeSites(t)
 	out := all.a.run(moveThere+" --dry-run", 0, "# First commit", "kind: EtcdBackupStore", "kind: EtcdUser", "kind: EtcdCluster", "handover: move-",

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -58,6 +59,9 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 		maps.Copy(annotations, plan.cluster.GetAnnotations())
 		annotations[accountsAnnotation] = existing.Metadata.Annotations[accountsAnnotation]
 		plan.cluster.SetAnnotations(annotations)
+	}
+	if text := describeReplacedContinuation(specOf(plan.cluster), c.namespace, name); text != "" && o.into == "" {
+		plan.note("%s", text)
 	}
 	if err := setBootstrap(plan.cluster, source); err != nil {
 		return err
@@ -236,6 +240,19 @@ func setBootstrap(manifest *unstructured.Unstructured, source restoreSource) err
 	spec["bootstrap"] = bootstrap
 	delete(spec, "handover")
 	return nil
+}
+
+// describeReplacedContinuation is for a spec whose bootstrap the plugin replaces. It is empty without continueFrom.
+// kubectl apply and Helm would keep the plugin's restore, and the API server refuses a spec with both.
+func describeReplacedContinuation(spec map[string]any, namespace, name string) string {
+	source := mapAt(spec, "bootstrap", "continueFrom")
+	if source == nil {
+		return ""
+	}
+	value, _ := json.Marshal(source) // it was read as JSON
+	return fmt.Sprintf("The new cluster has spec.bootstrap.restore in place of continueFrom. Once it has a backup, and before you "+
+		`apply your manifest again, run: kubectl -n %s patch etcdcluster %s --type merge -p `+
+		`'{"spec":{"bootstrap":{"restore":null,"handover":null,"continueFrom":%s}}}'`, namespace, name, value)
 }
 
 // defaultCluster leaves room for the database to double.

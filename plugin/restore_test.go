@@ -56,6 +56,14 @@ func TestAClusterIsRebuiltFromTheStoreAfterItsManifestsAreShown(t *testing.T) {
 	api.hasSpec("etcdclusters/c", "{replicas: 5, archive: {storeRef: {name: s}}, bootstrap: {restore: {storeRef: {name: s}, path: db/c, newest: true}}}")
 }
 
+func TestARebuildSaysHowToContinueWithTheUsersManifest(t *testing.T) {
+	api := newFakeAPI(t)
+	api.answer(resolveC, onePoint)
+	api.typed = "kind: EtcdCluster\nmetadata: {name: c}\nspec: {bootstrap: {continueFrom: {storeRef: {name: s}}}}"
+	api.run("restore c -f - --yes --wait=false", 0, "-n db patch etcdcluster c", `"restore":null`, `"continueFrom":{"storeRef":{"name":"s"}}`)
+	api.hasSpec("etcdclusters/c", "{bootstrap: {restore: {storeRef: {name: s}, path: db/c, newest: true}}}")
+}
+
 func TestUnderAnotherNameUsersKeepTheirLogins(t *testing.T) {
 	api := newFakeAPI(t)
 	api.answer(resolveC, onePoint+storedList)
