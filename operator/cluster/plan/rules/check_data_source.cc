@@ -1,8 +1,8 @@
 // CheckDataSource: keeps a cluster without members from starting with other data than its manifest
 // means. There are three cases:
 //
-// - An older CRD has pruned spec.bootstrap.migrateFrom, which it does not know. An empty cluster
-//   would take the place of the data.
+// - An older CRD has pruned spec.bootstrap.migrateFrom or continueFrom, which it does not know. An
+//   empty cluster would take the place of the data.
 // - spec.bootstrap.migrateFrom points to another EtcdCluster. Its operator would remove the new
 //   members, or keep counting on the old ones.
 // - spec.bootstrap names both a backup and an etcd that has not gone.
@@ -33,17 +33,32 @@ Plan BlockStart(const View& view, const Plan& blocked, std::string reason,
   return wait;
 }
 
-Verdict CheckPrunedMigration(const View& view) {
+// The fields that exclude continueFrom show that it was replaced on purpose.
+bool IsContinueFromPruned(const View& view) {
+  const auto& bootstrap = view.spec().bootstrap;
+  if (bootstrap && (bootstrap->continue_from || bootstrap->restore || bootstrap->migrate_from ||
+                    bootstrap->adopt == false))
+    return false;
+  const api::Labels& annotations = view.desired().cluster.meta.annotations;
+  const auto manifest = annotations.find("kubectl.kubernetes.io/last-applied-configuration");
+  return manifest != annotations.end() &&
+         manifest->second.find(R"("continueFrom":{)") != std::string::npos;
+}
+
+Verdict CheckPrunedSource(const View& view) {
+  const bool migrates = view.observed().data_source.migrate_from_pruned;
   // After an in-place restore, spec.bootstrap no longer says where the data comes from.
   const bool restored = !view.desired().history.last_restore.restore.empty();
-  if (!view.observed().data_source.migrate_from_pruned || restored) return std::nullopt;
+  if ((!migrates && !IsContinueFromPruned(view)) || restored) return std::nullopt;
   for (const Rule rule : {FinishInFlight, Bootstrap}) {
     const Verdict next = rule(view);
     if (!ProposesStep<CreateSlot>(next)) continue;
     return BlockStart(view, *next,
-                      "the manifest has spec.bootstrap.migrateFrom, but the "
-                      "CustomResourceDefinitions are older and have dropped it",
-                      "the CRDs to be upgraded, and the manifest to be applied again");
+                      std::string("the manifest has spec.bootstrap.") +
+                          (migrates ? "migrateFrom" : "continueFrom") +
+                          ", but the CustomResourceDefinitions are older and have dropped it",
+                      std::string("the CRDs to be upgraded, and the manifest to be applied again") +
+                          (migrates ? "" : "; to start empty, apply it without that field"));
   }
   return std::nullopt;
 }
@@ -72,7 +87,7 @@ Verdict CheckTwoSources(const View& view) {
 
 Verdict CheckDataSource(const View& view) {
   if (!view.observed().slots.empty()) return std::nullopt;
-  if (Verdict pruned = CheckPrunedMigration(view)) return pruned;
+  if (Verdict pruned = CheckPrunedSource(view)) return pruned;
   if (Verdict both = CheckTwoSources(view)) return both;
   return CheckManagedSource(view);
 }

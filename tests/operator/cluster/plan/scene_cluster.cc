@@ -187,6 +187,11 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          observed_.outside.problem = value;
        }},
       {"migrate-from-pruned", [&] { observed_.data_source.migrate_from_pruned = true; }},
+      {"continue-from-pruned",
+       [&] {
+         cluster.meta.annotations["kubectl.kubernetes.io/last-applied-configuration"] =
+             R"({"spec":{"bootstrap":{"continueFrom":{"storeRef":{"name":"s"}}}}})";
+       }},
       {"source-managed-by", [&] { observed_.data_source.managed_by = value; }},
       {"source-gone",  // with this many voters
        [&] {
