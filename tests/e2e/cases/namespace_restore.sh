@@ -1,16 +1,8 @@
 # A namespace is restored as Velero does it: the volumes of a busy cluster are copied one after the other, and every object
 # is created again without its UID, status and owners. The cluster continues from the newest copy, with its members, CA and
 # passwords, and no finished backup, restore or task runs again. Then a new EtcdCluster adopts such copies.
-# It follows pkg/restore/restore.go, pkg/restore/actions and defaultRestorePriorities of vmware-tanzu/velero (commit d30d389b).
-KINDS=(persistentvolumeclaims secrets pods services etcdbackups etcdbackupstores etcdclusters etcdfleets
-  etcdmembers etcdroles etcdtasks etcdusers poddisruptionbudgets)  # in Velero's order
-VOLUMES=()
-set_reclaim_policy() {
-  local volume
-  for volume in "${VOLUMES[@]}"; do
-    K patch pv "$volume" --type=merge -p "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"$1\"}}" >/dev/null
-  done
-}
+# shellcheck source=../velero.sh
+. "$HERE/velero.sh"
 tidy_up() { set_reclaim_policy Delete || true; }
 has_phase() { [ "$(look "$1" .status.phase)" = "$2" ]; }
 user_is_ready() { object etcdusers/orders | jq -e 'any(.status.conditions[]?; .type == "Ready" and .status == "True")'; }
@@ -58,14 +50,6 @@ expect_newest_copy() {
     expect_equal "the marker on $pod" "$1 3" "$(as_user_at "$pod" get /orders/copied --print-value-only)"
     expect_equal "the restarts of $pod" 0 "$(look "pods/$pod" '.status.containerStatuses[0].restartCount')"
   done
-}
-# restore_objects CONDITION: Velero creates each object, and then gives it its saved field managers again.
-restore_objects() {
-  local name patch
-  jq "select($1)" "$LOGS/saved.json" | kn create --field-manager=velero-server -f - >/dev/null
-  while read -r name patch; do
-    kn patch "$name" --type=merge -p "$patch" >/dev/null
-  done < <(jq -r "select($1)"' | "\(.kind)/\(.metadata.name) \({metadata: .metadata | {managedFields}})"' "$LOGS/saved.json")
 }
 awaits_voters() { kn logs "$1" | grep 'waiting for the other voters'; }
 writer_has_certificate() { [ -e "$(certificates writer)/tls.key" ]; }
@@ -136,28 +120,17 @@ expect_equal "the storage defaults that the cluster applies" null "$(status_of s
 
 tell "--- the objects and volumes are saved, and the namespace is deleted"
 credentials_before=$(credentials) outcomes_before=$(outcomes) uid=$(status_of shop .metadata.uid)
-for kind in "${KINDS[@]}"; do
-  kn get "$kind" -o json --show-managed-fields | jq '.items[]
-    | select(.metadata.deletionTimestamp == null and (.kind != "Pod" or (.status.phase | IN("Succeeded", "Failed") | not)))
-    | del(.status, .spec.nodeName, .spec.priority, (.metadata | .uid, .resourceVersion, .generation, .creationTimestamp, .ownerReferences))
-    | del(.metadata.annotations["pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller",
-        "volume.kubernetes.io/selected-node", "volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"])
-    | .metadata.labels += {"velero.io/backup-name": "nightly", "velero.io/restore-name": "nightly-1"}
-    | if .kind == "Service" and .spec.clusterIP != "None" then del(.spec.clusterIP, .spec.clusterIPs) else . end'
-done >"$LOGS/saved.json"
+save_objects
 wait_for "the writer has a certificate" 30 writer_has_certificate
 copy_volumes restored
-mapfile -t VOLUMES < <(look persistentvolumeclaims '.items[].spec.volumeName')
-set_reclaim_policy Retain
+retain_volumes
 K delete namespace "$NS" --timeout=300s >/dev/null
 
 tell "--- the objects are restored, and the newest copy starts last"
 put_copies_back
 make_namespace
 wait_for "the namespace has its service account" 30 object serviceaccounts/default
-for volume in "${VOLUMES[@]}"; do
-  K patch pv "$volume" --type=merge -p '{"spec": {"claimRef": {"uid": null, "resourceVersion": null}}}' >/dev/null
-done
+release_volumes
 late=".kind == \"EtcdCluster\" or .kind == \"EtcdMember\" or (.kind == \"Pod\" and .metadata.name == \"$member\")"
 restore_objects "$late | not"
 for pod in $(head -2 <<<"$members"); do wait_for "$pod waits for the others" 120 awaits_voters "$pod"; done
