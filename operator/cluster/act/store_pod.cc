@@ -145,6 +145,11 @@ Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store) {
   const api::BackupStoreSpec access = StoreFor(verb, store.spec);
   Json pod = kube::MakeObject(kube::resources::kPods, {kube::Namespace(job.owner), job.name});
   pod["metadata"].update(MakeJobMetadata(job, component));
+  // Restored with older volumes, the pod would write their state into its old folder before the
+  // operator deletes it, and hide the newer writes there. Velero's file system backup still needs
+  // the pods that mount a store or a member's volume.
+  if (!store.spec.pvc && !job.runs_as_member)
+    pod["metadata"]["labels"]["velero.io/exclude-from-backup"] = "true";
   Json command = {"/usr/local/bin/quoratectl", contract::kBackupCommand};
   for (const std::string& word : job.command) command.push_back(Unexpanded(word));
   for (const std::string& word : StoreArguments(access)) command.push_back(word);

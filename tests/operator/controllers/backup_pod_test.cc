@@ -25,6 +25,19 @@ TEST(BackupPodTest, RunsWhereTheMembersMayRun) {
   EXPECT_FALSE(placement.contains("containers") || placement.contains("volumes"));
 }
 
+// A restored archiver wrote the older volumes' revision into its old folder, as the newest state.
+TEST(BackupPodTest, VeleroSavesItOnlyIfItMountsTheStore) {
+  const char* const label = "velero.io/exclude-from-backup";
+  backup::JobSpec request;
+  request.name = "x";
+  api::EtcdBackupStore bucket;
+  bucket.spec.s3.emplace().bucket = "b";
+  EXPECT_EQ(kube::Label(backup::MakeJobPod(request, bucket), label), "true");
+  api::EtcdBackupStore volume;
+  volume.spec.pvc.emplace().claim_name = "backups";
+  EXPECT_EQ(kube::Label(backup::MakeJobPod(request, volume), label), "");
+}
+
 TEST(BackupPodTest, TheStoresSettingsTakePrecedence) {
   api::EtcdCluster cluster;
   cluster.spec.scheduling.priority_class_name = "high";
