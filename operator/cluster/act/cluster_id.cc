@@ -11,6 +11,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/annotate_cluster.h"
 #include "operator/cluster/act/steps.h"
+#include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/other_copies.h"
@@ -64,6 +65,21 @@ api::Time WallSeconds(const Context& context) {
   return std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
 }
 
+// The stored copies of the PVCs that the user has declined by approving spec.bootstrap.restore.
+std::vector<backup_contract::FolderPosition> FindCopiesOfDeclinedVolumes(
+    const Context& context, std::vector<backup_contract::FolderPosition> copies) {
+  const plan::View view(context.desired, context.observed, WallSeconds(context));
+  const auto requested = plan::RequestedRestore(view);
+  if (!requested || !plan::IsApproved(view, requested->choice.id)) return {};
+  const auto sets = plan::FindVolumeSets(view, plan::KeptVolumes(view));
+  std::erase_if(copies, [&](const backup_contract::FolderPosition& copy) {
+    return std::ranges::none_of(sets, [&](const plan::VolumeSet& set) {
+      return plan::DataOf(view, set).origin.folder == copy.folder;
+    });
+  });
+  return copies;
+}
+
 // An approved restore from another folder is a decision against the other copies of this name.
 void RecordSource(const Context& context, const plan::RestoredData& restored,
                   model::History& history) {
@@ -85,7 +101,9 @@ void RecordSource(const Context& context, const plan::RestoredData& restored,
   state.time = api::FormatTime(WallSeconds(context));
   if (history.last_restore.restore.empty()) state.handover = history.position.received;
   model::AddAncestor(history, std::move(state));
-  if (!history.last_restore.restore.empty()) model::GiveUp(history, restored.target_states);
+  model::GiveUp(history, history.last_restore.restore.empty()
+                             ? FindCopiesOfDeclinedVolumes(context, restored.target_states)
+                             : restored.target_states);
 }
 
 // Completes the timeline from what the first member has restored. For spec.bootstrap.restore, it
