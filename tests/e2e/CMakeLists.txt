@@ -70,6 +70,7 @@ set_property(TEST e2e.no_collisions APPEND PROPERTY DEPENDS e2e.setup_operators)
 # tests/run.sh --slow e2e
 quorate_e2e_test(recovery 620 SLOW)
 quorate_e2e_test(move 600 SLOW OWN_CLUSTER)
+quorate_e2e_test(one_manifest 900 SLOW OWN_CLUSTER)
 quorate_e2e_test(strict_namespace 600 SLOW OWN_CLUSTER)
 quorate_e2e_test(planned_stop 500 SLOW)
 quorate_e2e_test(bitnami 360 SLOW)

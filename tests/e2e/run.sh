@@ -11,7 +11,7 @@
 #   NAME      runs the test on the stage. After a failure, the logs are in ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
 #
 # Without privileges, or with QUORATE_PODS=processes, the stage runs its pods as processes. Then only the tests "mission",
-# "processes", "getting_started", "planned_stop", "move" and "move_timings" run, and the others exit with 77.
+# "processes", "getting_started", "planned_stop", "move", "move_timings" and "one_manifest" run, and the others exit with 77.
 #
 # With QUORATE_E2E_MISSION_ONLY=1, as in the default tier, neither etcd nor the kubectl plugin is compiled. The test
 # "mission" then uses quoratectl in place of etcdctl.
@@ -205,7 +205,7 @@ main() {
   script=$HERE/cases/$case_name.sh
   [ -e "$script" ] || fail "unknown test '$case_name'; the tests are: $(basename -s .sh "$HERE"/cases/*.sh | paste -sd' ')"
   choose_pods_for "$STAGE"
-  [[ $case_name =~ ^(mission|processes|getting_started|planned_stop|move|move_timings)$ ]] || need_containers
+  [[ $case_name =~ ^(mission|processes|getting_started|planned_stop|move|move_timings|one_manifest)$ ]] || need_containers
   export KUBECONFIG=/nowhere
   NS=${case_name//_/-}-$RANDOM
   TEST_NS=$NS
