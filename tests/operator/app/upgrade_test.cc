@@ -47,6 +47,8 @@ const StoredRelease kFourthRelease{"2a9d5df1", "upgrade-0-4-27144", "https", "20
                                    true};
 const StoredRelease kFifthRelease{"eda7476f", "upgrade-0-5-22992", "https", "2027-01-02T14:40:00Z",
                                   true};
+const StoredRelease kSixthRelease{"e3cedffc", "upgrade-0-6-18152", "https", "2027-01-04T23:07:00Z",
+                                  true};
 
 std::vector<Json> StoredObjects(const StoredRelease& release) {
   std::ifstream file(test::SourceRoot() + "/tests/samples/objects-" + release.commit + ".jsonl");
@@ -179,6 +181,10 @@ void UpgradeUnder(const StoredRelease& release, const std::string& name, std::si
   EXPECT_TRUE(std::ranges::any_of(cluster["status"]["conditions"], [](const Json& condition) {
     return condition["type"] == "Ready" && condition["status"] == "True";
   })) << cluster.dump(1);
+  for (const Json& condition : cluster["status"]["conditions"]) {
+    EXPECT_NE(condition["type"], "OtherDataExists");
+    EXPECT_NE(condition["type"], "EarlierClusterFound");
+  }
 }
 
 TEST(UpgradeTest, ASingleMemberOfTheFirstReleaseKeepsServingUntouched) {
@@ -219,6 +225,14 @@ TEST(UpgradeTest, ARestoredMemberOfTheFifthReleaseKeepsServingAndNothingRunsAgai
 
 TEST(UpgradeTest, ThreeMembersOfTheFifthReleaseKeepTheirPodsCaAndPasswords) {
   UpgradeUnder(kFifthRelease, "three", 3);
+}
+
+TEST(UpgradeTest, ARestoredMemberOfTheSixthReleaseKeepsServingAndNothingRunsAgain) {
+  UpgradeUnder(kSixthRelease, "one", 1);
+}
+
+TEST(UpgradeTest, ThreeMembersOfTheSixthReleaseKeepTheirPodsCaAndPasswords) {
+  UpgradeUnder(kSixthRelease, "three", 3);
 }
 
 // Etcd 3.7 -> Quorate -> Etcd 3.6 added learners that could never start.
