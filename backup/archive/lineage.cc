@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/archive/copy_order.h"
 #include "backup/legacy/lineage.h"
 
 namespace quorate::backup::archive {
@@ -12,55 +13,14 @@ using backup_contract::FolderOrigin;
 using backup_contract::FolderPosition;
 using backup_contract::Order;
 
-struct RankedCopy {
-  Trace head;
-  backup_contract::Copy copy;
-  FolderOrigin origin;
-
-  Order CompareWith(const RankedCopy& other) const {
-    return Compare(origin, copy.position, other.copy);
-  }
-  bool DescendsFrom(const RankedCopy& other) const {
-    return IsNamedIn(origin.ancestors, other.head.folder);
-  }
-};
-
-// Of two folders with the same state, the descendant stays, because its accounts and manifests may
-// be newer.
-bool MakesRedundant(const RankedCopy& one, const RankedCopy& other) {
-  if (&one == &other || (!one.origin.known() && !other.origin.known())) return false;
-  const Order order = one.CompareWith(other);
-  const Order reverse = other.CompareWith(one);
-  if (order == Order::kContains) return reverse != Order::kContains;
-  if (order != Order::kSame || reverse == Order::kContains) return false;
-  return std::pair(one.origin.ancestors.size(), &one) >
-         std::pair(other.origin.ancestors.size(), &other);
-}
-
-bool IsGivenUp(const StoreContents& contents, const RankedCopy& one) {
-  return std::ranges::any_of(contents.origins, [&](const auto& stored) {
-    return !contents.foreign.contains(stored.first) && Covers(stored.second.given_up, one.copy);
-  });
-}
-
-bool IsIdleCopy(const RankedCopy& one, const std::vector<const RankedCopy*>& tips) {
+bool IsIdleCopy(const RankedCopy& one, const RankedCopies& tips) {
   return one.origin.kind == backup_contract::kOriginRestore && !one.origin.ancestors.empty() &&
          Compare(one.origin.ancestors.front().position, one.copy.position) == Order::kSame &&
          std::ranges::none_of(tips,
                               [&](auto* tip) { return tip == &one || tip->DescendsFrom(one); });
 }
 
-void SortByLoss(std::vector<const RankedCopy*>& tips) {
-  const std::vector<const RankedCopy*> all = tips;
-  std::ranges::stable_sort(tips, {}, [&](const RankedCopy* tip) {
-    std::int64_t loss = 0;
-    for (const RankedCopy* other : all)
-      loss += CountMissing(tip->copy.position, other->copy.position);
-    return std::pair(loss, tip->origin.ancestors.size());
-  });
-}
-
-std::string FindOriginalTip(const std::vector<const RankedCopy*>& tips) {
+std::string FindOriginalTip(const RankedCopies& tips) {
   for (const RankedCopy* tip : tips) {
     if (std::ranges::any_of(tips, [&](auto* other) { return other->DescendsFrom(*tip); }) &&
         std::ranges::none_of(tips, [&](auto* other) { return tip->DescendsFrom(*other); }))
@@ -75,7 +35,9 @@ backup_contract::Copy CopyOf(const StoreContents& contents, const TimelineRecord
                              const Trace& head) {
   const FolderOrigin* const origin = contents.OriginOf(head.folder);
   if (origin == nullptr) return {head.folder, PositionOf(records, head)};
-  return MakeCopy(*origin, PositionOf(records, head));
+  backup_contract::Copy copy = MakeCopy(*origin, PositionOf(records, head));
+  copy.shares_timeline |= HasRunOnBesideAClone(contents, copy);
+  return copy;
 }
 
 Lineage FindLineage(const StoreContents& contents, const std::vector<Trace>& heads,
@@ -97,17 +59,11 @@ Lineage FindLineage(const StoreContents& contents, const std::vector<Trace>& hea
   for (const Trace& head : recorded)
     copies.push_back({head, CopyOf(contents, records, head), *contents.OriginOf(head.folder)});
 
-  std::vector<const RankedCopy*> tips;
-  std::vector<const RankedCopy*> given_up;
-  for (const RankedCopy& one : copies) {
-    if (std::ranges::any_of(copies, [&](const auto& other) { return MakesRedundant(other, one); }))
-      continue;
-    (IsGivenUp(contents, one) ? given_up : tips).push_back(&one);
-  }
-  lineage.is_given_up = tips.empty() && !given_up.empty();
-  if (tips.empty()) tips = given_up;
-  // Damaged records may form a cycle.
-  if (tips.empty()) return {heads};
+  RankedCopies all;
+  for (const RankedCopy& one : copies) all.push_back(&one);
+  Tips found = FindTips(contents, all);
+  lineage.is_given_up = found.is_given_up && !all.empty();
+  RankedCopies& tips = found.copies;
   if (!recorded.empty()) SortByLoss(tips);
   for (const RankedCopy* tip : tips) lineage.tips.push_back(tip->head);
   for (const RankedCopy& one : copies) {

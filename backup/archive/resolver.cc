@@ -115,6 +115,13 @@ void OfferSides(const Lineage& lineage, NewestStates& newest) {
     });
     if (best != newest.ends.end()) std::rotate(next++, best, best + 1);
   }
+  if (lineage.tips.size() == 1 && !lineage.is_given_up) {
+    newest.obstacle = failure::Ambiguous(
+        described.front() +
+        " later went back to an earlier revision without a restore, and has other writes since "
+        "then; specify a time, or a backup and a revision");
+    return;
+  }
   const std::string problem =
       lineage.is_given_up ? "a later cluster has given up this data, and has no backup of its own"
                           : "the store has several clusters whose data has diverged, such as an "
@@ -141,7 +148,8 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   newest.idle_copies = lineage.idle_copies;
   newest.original = lineage.original;
   newest.records = CompleteRecords(contents);
-  if (lineage.tips.size() == 1 && !lineage.is_given_up) {
+  const bool is_ambiguous = lineage.tips.size() > 1 || lineage.is_given_up || first.has_diverged;
+  if (!is_ambiguous) {
     newest.timeline = first.timeline;
     newest.revision = first.state.revision;
     newest.position = PositionOf(newest.records, first);
@@ -149,7 +157,11 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   for (const RecoveryRange& range : FindRecoveryRanges(contents)) newest.ends.push_back({range});
   DateBackupsWithoutLeader(contents, newest.ends);
   for (const Trace& tip : lineage.tips) {
-    const backup_contract::Copy copy = CopyOf(contents, newest.records, tip);
+    backup_contract::Copy copy = CopyOf(contents, newest.records, tip);
+    // It is a tip although another has its revisions, so those are other writes.
+    copy.shares_timeline |= std::ranges::any_of(lineage.tips, [&](const Trace& other) {
+      return &other != &tip && Contains(PositionOf(newest.records, other), copy.position);
+    });
     if (!lineage.is_given_up) newest.copies.push_back(copy);
     for (RangeEnd& end : newest.ends) {
       // What a side has abandoned is no state of that side, even if a copy still has it.
@@ -173,7 +185,7 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
     return std::tuple(is_newest(end), end.abandoned() ? 0 : end.range.last,
                       IsOnTrace(end.range, tip_of(end)), end.range.until, end.range.last);
   });
-  if (lineage.tips.size() > 1 || lineage.is_given_up) {
+  if (is_ambiguous) {
     OfferSides(lineage, newest);
   } else if (newest.ends.empty() || !is_newest(newest.ends.front())) {
     newest.obstacle = WhyNotRestorable(contents, first, heads);

@@ -67,6 +67,27 @@ std::vector<Trace> FindTraces(const StoreContents& contents) {
   return traces;
 }
 
+// A new line starts by storing the cluster's last revision again.
+bool HasOwnWrites(const Trace& trace) {
+  const std::vector<StoredSegment>& segments = trace.line->segments;
+  return !segments.empty() && trace.state.revision > segments.front().first;
+}
+
+// The operator records a timeline whenever the user decides to go back. A line that has gone back
+// without one is of older volumes, such as an archive pod stores if it is restored with them.
+Trace KeepLongerHistory(const std::vector<Trace>& traces, const Trace& latest) {
+  if (latest.line == nullptr) return latest;
+  Trace longest = latest;
+  for (const Trace& trace : traces) {
+    if (trace.state.cluster != latest.state.cluster ||
+        trace.state.revision <= longest.state.revision)
+      continue;
+    longest = trace;
+    longest.has_diverged = HasOwnWrites(latest);
+  }
+  return longest;
+}
+
 }  // namespace
 
 bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline) {
@@ -81,7 +102,9 @@ std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTim
   for (const auto& [folder, traces] : folders) {
     std::vector<snapshot::DatedState> states(traces.size());
     std::ranges::transform(traces, states.begin(), &Trace::state);
-    heads.push_back(traces[snapshot::NewestState(states, now)]);
+    const Trace& latest = traces[snapshot::NewestState(states, now)];
+    const bool is_recorded = contents.OriginOf(folder) != nullptr && folder != contents.current;
+    heads.push_back(is_recorded ? KeepLongerHistory(traces, latest) : latest);
   }
   const std::vector<Trace> all = heads;
   std::erase_if(heads, [&](const Trace& head) {

@@ -18,6 +18,8 @@ struct Trace {
   snapshot::DatedState state;
   const ArchiveLine* line = nullptr;
   const snapshot::Entry* backup = nullptr;  // the newest of this history
+  // The cluster later went back to an earlier revision without a timeline, and wrote on from there.
+  bool has_diverged = false;
 
   bool is_only_record() const { return line == nullptr && backup == nullptr; }
 };
@@ -25,7 +27,8 @@ struct Trace {
 bool IsLive(const StoreContents& contents, const std::string& folder, const std::string& timeline);
 
 // For each folder that is not foreign, the newest trace of its live timeline. A folder that has
-// only the record of a timeline has no head if another one has data of it.
+// only the record of a timeline has no head if another one has data of it. In an earlier cluster's
+// folder with an origin, a line that has gone back does not replace a longer one.
 std::vector<Trace> FindHeads(const StoreContents& contents, snapshot::ArchiveTime now);
 
 }  // namespace quorate::backup::archive

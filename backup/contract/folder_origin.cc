@@ -21,7 +21,16 @@ bool IsEntryOf(const FolderPosition& entry, const Copy& copy) {
 bool HasWrittenOnSharedTimeline(const FolderOrigin& origin, const Position& position) {
   if (origin.kind != kOriginVolumes || origin.ancestors.empty()) return false;
   const Position& resumed = origin.ancestors.front().position;
-  return IsOnSameTimeline(resumed, position) && position.revision() > resumed.revision_max;
+  if (!resumed.known()) return false;
+  const std::string& timeline = resumed.spans.front().timeline;
+  const auto own = std::ranges::find(position.spans, timeline, &Span::timeline);
+  if (own == position.spans.end() || own->last <= resumed.revision_max) return false;
+  // A later restore may have taken those revisions from another folder.
+  return own == position.spans.begin() ||
+         std::ranges::none_of(origin.ancestors, [&](const FolderPosition& entry) {
+           const auto taken = std::ranges::find(entry.position.spans, timeline, &Span::timeline);
+           return taken != entry.position.spans.end() && taken->last >= own->last;
+         });
 }
 
 nlohmann::json EntriesToJson(const std::vector<FolderPosition>& entries) {

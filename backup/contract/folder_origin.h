@@ -60,7 +60,7 @@ struct Copy {
   std::string folder{};
   Position position{};
   bool has_origin = false;
-  // Its last writes are on a timeline that began in another folder.
+  // Its last writes are on a timeline that another folder is on too.
   bool shares_timeline = false;
   bool has_stopped = false;  // it was closed at this position, and has not reopened
   bool operator==(const Copy&) const = default;

@@ -143,8 +143,13 @@ bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
   return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
     if (!answer.resolution) return false;
     const auto& obstacle = answer.resolution->obstacle;
-    return (obstacle && ConcernOf(*obstacle) == Concern::kForkInStore) ||
-           Compare(point.position, answer.resolution->newest) == Order::kDiverged;
+    if (obstacle && ConcernOf(*obstacle) == Concern::kForkInStore) return true;
+    const backup_contract::Position& newest = answer.resolution->newest;
+    const Order order = Compare(point.position, newest);
+    // A copy's timeline starts later than the state that it has taken.
+    const bool is_of_copy = std::ranges::count(newest.spans, point.position.spans.front().timeline,
+                                               &backup_contract::Span::timeline) == 0;
+    return order == Order::kDiverged || (order == Order::kContained && is_of_copy);
   });
 }
 
@@ -227,8 +232,11 @@ Choice RecoveryChoice(const View& view, const MemberView& survivor, std::int64_t
 void InsertSurvivor(const View& view, Choice choice, Candidates& all) {
   Candidate recovery{std::move(choice)};
   if (!MayLackItsTimelines(view)) {
+    // An adoption has no fork yet if its members never had a quorum.
+    model::History history = view.desired().history;
+    model::RecordRevision(history, recovery.choice.revision);
     recovery.position =
-        backup_contract::MakePosition(view.desired().history.timelines, recovery.choice.timeline,
+        backup_contract::MakePosition(history.timelines, recovery.choice.timeline,
                                       ToHex(view.cluster_id().value), recovery.choice.revision);
   }
   const auto below = std::ranges::stable_partition(

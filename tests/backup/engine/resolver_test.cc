@@ -159,6 +159,25 @@ TEST_F(ResolverTest, AnEarlierFolderIsNotJoinedToVolumesThatWereSetBack) {
   EXPECT_EQ(world_.Restore({.newest = true}, "ns/db/v").reason, "TimelineMismatch");
 }
 
+// An archive pod that was restored together with older volumes.
+TEST_F(ResolverTest, ALineThatWentBackWithoutATimelineDoesNotHideALongerOne) {
+  const KeyState longer = world_.cluster.current().StateAt(10);
+  world_.options.origin = {BackupWorld::kFolder, backup_contract::kOriginEmpty};
+  world_.clock.Advance(std::chrono::seconds(4));
+  world_.cluster.Recover(5);
+  Archive(0);
+  EXPECT_EQ(world_.Restore({.newest = true}, "ns/db").state, longer);
+
+  Archive(2);
+  const backup_contract::Resolution resolved = world_.Resolve({}, "ns/db");
+  EXPECT_THAT(Obstacle(), HasSubstr("AmbiguousSource: ns/db/u (revision 10 at"));
+  EXPECT_FALSE(resolved.newest.known());
+  EXPECT_EQ(
+      resolved.copies.value_or(std::vector<backup_contract::Copy>(1)).at(0).position.revision(),
+      10);
+  EXPECT_EQ(world_.RestorePoint(resolved.points.at(0)).state, longer);
+}
+
 TEST_F(ResolverTest, AFolderWithOnlyInheritedRecordsHasTheNewestStateOfTheEarlierOne) {
   RestoreTo(6);
   Archive(2);

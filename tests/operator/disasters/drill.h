@@ -253,7 +253,9 @@ class Drill {
   bool has_late_objects_ = false;  // created after the cluster began to serve
 
   bool is_pausing_ = false;  // clients do not write
-  bool can_undo_ = false;    // the volumes from before the last restore were complete
+  // The user has taken older data without a choice of the newer, and so has not given that up.
+  bool has_unseen_copy_ = false;
+  bool can_undo_ = false;  // the volumes from before the last restore were complete
   Expectation expected_;
   std::optional<Outdated> outdated_;
   Debts debts_;

@@ -90,6 +90,7 @@ void Drill::TryMove(bool writes) {
   const std::shared_ptr<Database> copy = peer_->servers.running();
   ledger_.NoteState(peer_->Timeline(), copy->history.revision(), LastWriteIn(copy->State()));
   if (writes) WriteAt(*peer_, LastWriteIn(copy->State()));
+  copy->has_served = writes;
   planned_.peer_has_own_writes = writes;
   DeletePeerCluster();
   StartTarget("");

@@ -219,6 +219,7 @@ void Drill::CheckWarning(const Expectation& expected, const std::string& result)
     return Fail(result + ", which was given up, without such a risk");
   Log("the newest state was " + Describe(expected.at_least));
   Count(expected.event + ": another state, with a warning");
+  has_unseen_copy_ |= expected.is_undo || expected.risks.contains("UnreadableStore");
   if (expected.is_planned) is_over_ = true;  // the later events expect a store without such a fork
 }
 

@@ -83,12 +83,14 @@ TEST(ShortDrillTest, TheDeletedSourceOfAMoveIsNotTheNewestCopy) {
 // Without an archive, a source that had no closing was taken to be running.
 TEST(ShortDrillTest, TheVolumesOfARehearsalDoNotWinOverNewerBackups) {
   for (const bool continues : {false, true}) {
-    Drill drill(1, {.replicas = 1, .archives = false, .continues = continues});
-    drill.TryMove(false);
-    drill.Work(15);
-    drill.TakeBackup();
-    drill.FailOver();
-    ExpectToPass(drill);
+    for (const bool writes : {false, true}) {
+      Drill drill(1, {.replicas = 1, .archives = false, .continues = continues});
+      drill.TryMove(writes);
+      drill.Work(15);
+      drill.TakeBackup();
+      drill.FailOver();
+      ExpectToPass(drill);
+    }
   }
 }
 

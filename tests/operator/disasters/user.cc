@@ -40,7 +40,7 @@ bool Drill::ApproveRestores() {
 }
 
 bool Drill::MayAsk(const Json& choice) const {
-  if (!expected_.needs_no_approval) return true;
+  if (!expected_.needs_no_approval || has_unseen_copy_) return true;
   if (!planned_.handover.empty()) return false;
   const std::set<std::string> risks = RisksOf(choice);
   // Only the store can tell whether another cluster has stopped for a move.
@@ -88,8 +88,8 @@ void Drill::Approve(const Json& choice, const Json& choices) {
 bool Drill::NameSecondStoreAsSource() {
   const Json cluster = scene().Cluster();
   const std::string field =
-      cluster["spec"].contains("/bootstrap/continueFrom"_json_pointer) ? "continueFrom" : "restore";
-  if (kube::Text(cluster["spec"]["bootstrap"], "/" + field + "/storeRef/name") != kFirstStore ||
+      cluster.contains("/spec/bootstrap/continueFrom"_json_pointer) ? "continueFrom" : "restore";
+  if (kube::Text(cluster, "/spec/bootstrap/" + field + "/storeRef/name") != kFirstStore ||
       planned_.source_folder == site_->folder() ||
       kube::Text(cluster, "/status/message").find("another source in") == std::string::npos ||
       !model_.FindNewestRestorable(last_write_, kSecondStore))
@@ -157,6 +157,7 @@ void Drill::GiveUpOtherData() {
   }
   if (!lacks_writes) return Fail("the cluster warns of other data, although it has every write");
   Count("other data: given up");
+  has_unseen_copy_ = false;
   scene().api.Mutate(resources::kEtcdClusters, scene().cluster_ref,
                      [](Json& cluster) { cluster["metadata"]["annotations"].erase(kNewerBackup); });
   Await("the warning to end", [&] { return !WarnsOfOtherData(); });

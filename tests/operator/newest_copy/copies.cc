@@ -134,15 +134,10 @@ void Copies::BackUp(Cluster& cluster) {
 void Copies::Write(Cluster& cluster) {
   Data& data = cluster.data;
   cluster.before_last_write = data;
-  TimelineUse& timeline = TimelineOf(data);
-  const Writes before = data.writes;
   for (std::uint64_t count = 1 + random_.Below(4); count > 0; --count) {
     data.writes.set(write_count_++);
     ++data.revision;
   }
-  if (timeline.is_replaced || !HasAll(before, timeline.writes))
-    on_shared_timeline_ |= (timeline.writes | data.writes) & ~before;
-  timeline.writes |= data.writes & ~before;
   cluster.is_given_up = false;
   BackUp(cluster);
 }
@@ -168,7 +163,6 @@ Cluster& Copies::StartFrom(const Data& source) {
 Cluster& Copies::ResumeOn(const Data& volumes) {
   Cluster& cluster = AddCluster();
   cluster.data = volumes;
-  cluster.data.inherited = volumes.writes;
   model::History& history = cluster.data.history;
   model::ResumeOrigin(history, cluster.folder, volumes.cluster_id, TimeAt(cluster));
   model::RecordRevision(history, volumes.revision);
@@ -183,12 +177,11 @@ void Copies::Recover() {
   Data& data = current_->data;
   const Data survivor = std::exchange(current_->before_last_write, {}).value_or(data);
   NoteGivenUp(data, survivor.writes);
-  NoteReplacement(data);
   data.decisions.set(decision_count_++);
   model::StartRecoveryTimeline(data.history, UidOf(*current_), data.cluster_id, TimeAt(*current_));
   model::RecordRevision(data.history, survivor.revision);
   data.revision = survivor.revision;
-  data.inherited = data.writes = survivor.writes;
+  data.writes = survivor.writes;
   current_->is_given_up = false;
   BackUp(*current_);
 }
@@ -212,7 +205,7 @@ void Copies::Restore(Cluster& cluster, const Data& source, const std::string& re
                         .parent_cluster = replaced_id},
                        TimeAt(cluster));
   data.cluster_id = ToHex(++cluster_ids_);
-  data.inherited = data.writes = source.writes;
+  data.writes = source.writes;
   data.decisions |= source.decisions;
   data.folders.insert(source.folders.begin(), source.folders.end());
 }
@@ -228,7 +221,6 @@ void Copies::RestoreInPlace(const Data& source) {
   for (const Cluster& cluster : clusters_) {
     if (!is_own || &cluster == current_) NoteGivenUp(cluster.data, source.writes);
   }
-  NoteReplacement(current_->data);
   Restore(*current_, source, std::string(current_->data.cluster_id));
   model::GiveUp(current_->data.history, declined);
   current_->data.decisions.set(decision_count_++);
@@ -245,6 +237,10 @@ bool Copies::GiveUpOthers() {
   for (const Cluster& cluster : clusters_) {
     if (IsNamedIn(others, cluster.folder)) NoteGivenUp(cluster.data, current_->data.writes);
   }
+  for (const Cluster& cluster : clusters_) {
+    has_opposite_decisions_ |=
+        IsNamedIn(cluster.data.history.position.origin.given_up, current_->folder);
+  }
   history.position.comparison.others = others;
   model::GiveUpOtherCopies(history);
   current_->data.decisions.set(decision_count_++);
@@ -252,19 +248,9 @@ bool Copies::GiveUpOthers() {
   return true;
 }
 
-Copies::TimelineUse& Copies::TimelineOf(const Data& data) {
-  return timelines_[backup_contract::TimelineKey(model::CurrentTimelineId(data.history),
-                                                 data.cluster_id)];
-}
-
-void Copies::NoteReplacement(const Data& data) {
-  TimelineUse& timeline = TimelineOf(data);
-  timeline.is_replaced = true;
-  on_shared_timeline_ |= timeline.writes & ~data.writes;
-}
-
 // The decision also concerns the folders that the state came from, unless they have run on.
 void Copies::NoteGivenUp(const Data& state, const Writes& kept) {
+  has_opposite_decisions_ |= (kept & given_up_).any();
   given_up_ |= state.writes & ~kept;
   for (Cluster& cluster : clusters_) {
     if (state.folders.contains(cluster.folder) && HasAll(state.writes, cluster.data.writes) &&

@@ -10,7 +10,6 @@
 #include <array>
 #include <bitset>
 #include <deque>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -60,7 +59,6 @@ struct Data {
   std::string cluster_id{};
   std::int64_t revision = 1;
   Writes writes{};
-  Writes inherited{};  // from before its folder or its timeline began
   Writes decisions{};  // the restores, recoveries and cases of giving up that have led to it
   std::set<std::string> folders{};  // that it has been in
   std::string backup{};             // its location
@@ -90,17 +88,12 @@ class Copies {
   const std::deque<Cluster>& clusters() const { return clusters_; }
   const Cluster& current() const { return *current_; }
   const Writes& given_up() const { return given_up_; }
-  // The writes that another folder lacks, although it has written on their timeline or replaced it.
-  const Writes& on_shared_timeline() const { return on_shared_timeline_; }
+  // Whether a cluster that had been declined has itself declined other data.
+  bool has_opposite_decisions() const { return has_opposite_decisions_; }
   const backup::archive::StoreContents& contents() const { return contents_; }
   std::string Describe() const;
 
  private:
-  struct TimelineUse {
-    Writes writes;
-    bool is_replaced = false;
-  };
-
   api::Time TimeAt(const Cluster& cluster) const { return now_ + cluster.clock_ahead; }
   std::vector<backup_contract::FolderPosition> CompareWith(
       const Cluster& cluster, const backup::archive::NewestStates& newest) const;
@@ -116,8 +109,6 @@ class Copies {
   void Restore(Cluster& cluster, const Data& source, const std::string& replaced_id);
   void RestoreInPlace(const Data& source);
   bool GiveUpOthers();
-  TimelineUse& TimelineOf(const Data& data);
-  void NoteReplacement(const Data& data);
   void NoteGivenUp(const Data& state, const Writes& kept);
 
   sim::Prng random_;
@@ -129,9 +120,8 @@ class Copies {
   std::size_t decision_count_ = 0;
   std::uint64_t cluster_ids_ = 0;
   Writes given_up_;
-  Writes on_shared_timeline_;
-  std::map<std::string, TimelineUse> timelines_;  // by TimelineKey
-  backup::Bucket bucket_;                         // has only the origins
+  bool has_opposite_decisions_ = false;
+  backup::Bucket bucket_;  // has only the origins
   backup::archive::StoreContents contents_;
 };
 

@@ -30,32 +30,6 @@ bool ContainsAllOthers(const Copies& copies, const Cluster& cluster) {
   });
 }
 
-// The first gap of judge.h. A decision against the only earlier folder works.
-bool HasHiddenDecision(const Copies& copies) {
-  const auto hides = [&](const Cluster& other, const Cluster& cluster) {
-    if (cluster.is_given_up || !HasAll(other.data.writes, cluster.data.writes) ||
-        (HasAll(other.data.decisions, cluster.data.decisions) && !other.is_given_up))
-      return false;
-    return copies.clusters().size() > 2 || !other.is_given_up;
-  };
-  return std::ranges::any_of(copies.clusters(), [&](const Cluster& cluster) {
-    return std::ranges::any_of(copies.clusters(),
-                               [&](const Cluster& other) { return hides(other, cluster); });
-  });
-}
-
-// The second gap.
-bool HasInheritedFromSharedTimeline(const Copies& copies) {
-  return std::ranges::any_of(copies.clusters(), [&](const Cluster& cluster) {
-    return (cluster.data.inherited & copies.on_shared_timeline()).any();
-  });
-}
-
-// The third gap.
-bool IsOrderKnown(const Copies& copies, const NewestStates& answer, const Cluster& cluster) {
-  return answer.sides.size() == 2 && (cluster.data.writes & copies.on_shared_timeline()).none();
-}
-
 Judgement JudgeNewest(const Copies& copies, const NewestStates& answer) {
   const Cluster& newest = ClusterAt(copies, answer.folder);
   if (!HasAll(newest.data.writes, WantedWrites(copies)))
@@ -86,13 +60,13 @@ Judgement JudgeSides(const Copies& copies, const NewestStates& answer) {
   for (const std::string& side : answer.sides) offered |= ClusterAt(copies, side).data.writes;
   if (!HasAll(offered, wanted)) return {"no side has a write that nobody has given up"};
   for (const Cluster& cluster : copies.clusters()) {
-    if (!IsUndisputed(copies, cluster)) continue;
+    // Nothing but clocks would show which of two opposite decisions is the later one.
+    if (!IsUndisputed(copies, cluster) || copies.has_opposite_decisions()) continue;
     if (ContainsAllOthers(copies, cluster))
       return {"the answer is ambiguous, although one copy contains all others"};
     if (first.is_given_up) return {"the first side was given up"};
     // A copy that has run on counts again, with all of its writes.
-    if (cluster.data.writes.count() > first.data.writes.count() &&
-        IsOrderKnown(copies, answer, cluster))
+    if (cluster.data.writes.count() > first.data.writes.count())
       return {"the first side loses more than another copy"};
   }
   return {{}, {answer.sides.size() > 2 ? "three or more sides" : "the copies have diverged"}};
@@ -113,8 +87,6 @@ void JudgeComparison(const Copies& copies, const NewestStates& answer, Judgement
 
 Judgement Judge(const Copies& copies, const NewestStates& answer) {
   if (answer.folder.empty()) return {"the answer names no copy"};
-  if (HasHiddenDecision(copies) || HasInheritedFromSharedTimeline(copies))
-    return {{}, {"not judged"}};
   Judgement judgement =
       answer.sides.empty() ? JudgeNewest(copies, answer) : JudgeSides(copies, answer);
   if (!judgement.failure) JudgeComparison(copies, answer, judgement);

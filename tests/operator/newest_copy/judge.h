@@ -4,13 +4,6 @@
 // none, the answer has no position, and its first side loses least. The planner must report other
 // data to a cluster that lacks a wanted write, and none to a cluster that has every write.
 //
-// Limits: the product has three gaps, which the judge leaves out.
-//   1. Until a cluster writes after a restore, a recovery or giving up, another folder that has all
-//      of its writes may hide it, or make the answer ambiguous.
-//   2. Two folders can be on one timeline, and one can write while the other writes too or replaces
-//      the timeline. A later timeline or folder that inherits such a write does not show that.
-//   3. The order of the sides may be wrong if there are more than two, or with such writes.
-//
 // Thread: pure.
 #pragma once
 

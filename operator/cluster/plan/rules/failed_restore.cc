@@ -90,6 +90,12 @@ std::optional<api::Choice> UndoOfFailingRestore(const View& view) {
                    .discarded_revisions = 0};
   // With a warning, a repeated `approve --yes` does not undo the restore that it has approved.
   undo.warning = "The restore is still being retried, and the undo cancels it.";
+  const model::PositionRecord& position = view.desired().history.position;
+  if (position.origin.kind == backup_contract::kOriginVolumes &&
+      position.comparison.stores.empty()) {
+    undo.risks.push_back(api::Risk::kNewerCopy);
+    undo.warning += " The volumes may lack writes that a backup store has.";
+  }
   undo.id = PlanIdOf(view, undo);
   return undo;
 }
