@@ -33,11 +33,27 @@ void CutLine(snapshot::ArchiveTime until, std::int64_t inherited, ArchiveLine& l
   if (line.heartbeat) line.heartbeat->at = std::min(line.heartbeat->at, until);
 }
 
+// A rehearsal that the user has given up has states of the same time as the cluster.
+Result<RestorePlan> ChoosePlanInLineage(const StoreContents& contents, const RestoreTarget& target,
+                                        snapshot::ArchiveTime now) {
+  Result<RestorePlan> any = ChooseRestorePlan(contents, target);
+  if (any.ok() || any.error().code != Code::kInvalidArgument || !target.time) return any;
+  const NewestStates newest = ResolveNewest(contents, now);
+  if (!newest.sides.empty() || contents.OriginOf(newest.folder) == nullptr) return any;
+  StoreContents lineage = contents;
+  std::set<std::string> others = FoldersOf(contents);
+  for (const std::string& folder : FolderAndAncestors(contents, newest.folder, now))
+    others.erase(folder);
+  lineage.foreign.merge(others);
+  Result<RestorePlan> plan = ChooseRestorePlan(lineage, target);
+  return plan.ok() ? plan : any;
+}
+
 }  // namespace
 
 Result<RestorePlan> ChoosePlanInHistory(const StoreContents& contents, const RestoreTarget& target,
                                         snapshot::ArchiveTime now) {
-  Result<RestorePlan> own = ChooseRestorePlan(contents, target);
+  Result<RestorePlan> own = ChoosePlanInLineage(contents, target, now);
   if (own.ok() || own.error().code != Code::kNotFound || contents.foreign.empty()) return own;
   const NewestStates newest = ResolveNewest(contents, now);
   StoreContents earlier = contents;

@@ -159,13 +159,7 @@ Error UnreadableAnnotation(const api::EtcdCluster& cluster, const char* name,
                    : "; remove it, and the operator writes it again from status.history")};
 }
 
-}  // namespace
-
-bool FormerMembers::Has(std::string_view uid) const {
-  return !uid.empty() && std::ranges::find(volumes, uid, &FormerVolume::uid) != volumes.end();
-}
-
-Result<History> ReadHistory(const api::EtcdCluster& cluster) {
+Result<History> ParseHistory(const api::EtcdCluster& cluster) {
   Result<History> history = HistoryInStatus(cluster);
   if (!history.ok()) {
     return Error{Code::kDataLoss, "status.history cannot be read: " + history.error().message +
@@ -204,6 +198,25 @@ Result<History> ReadHistory(const api::EtcdCluster& cluster) {
                 std::ranges::count(history->last_restore.restores, order->restore) > 0))
     order.reset();
   return history;
+}
+
+}  // namespace
+
+bool FormerMembers::Has(std::string_view uid) const {
+  return !uid.empty() && std::ranges::find(volumes, uid, &FormerVolume::uid) != volumes.end();
+}
+
+// Nearly every question about a cluster needs its history, so a reconcile asks for it many times.
+Result<History> ReadHistory(const api::EtcdCluster& cluster) {
+  struct Parsed {
+    decltype(cluster.meta.annotations) annotations;
+    std::string status;
+    Result<History> history = History();
+  };
+  thread_local Parsed last;
+  if (cluster.meta.annotations != last.annotations || cluster.status.history.json != last.status)
+    last = {cluster.meta.annotations, cluster.status.history.json, ParseHistory(cluster)};
+  return last.history;
 }
 
 History HistoryOf(const api::EtcdCluster& cluster) {

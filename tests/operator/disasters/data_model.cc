@@ -53,6 +53,20 @@ void DataModel::AddSnapshot(const std::string& key, WriteId state, bool is_sched
   if (is_scheduled) scheduled_.push_back(key);
 }
 
+bool DataModel::HasRevision(WriteId write, std::int64_t revision) const {
+  return std::ranges::any_of(intact_, [&](const Object& object) {
+    return object.store == kFirstStore && object.writes.contains(write) &&
+           (!object.is_snapshot ||
+            object.key.find("Z-" + std::to_string(revision) + "-") != std::string::npos);
+  });
+}
+
+WriteId DataModel::FindRetentionStart(std::size_t count) const {
+  if (scheduled_.size() <= count) return 0;
+  const std::string& key = scheduled_[scheduled_.size() - count];
+  return backups_.at(key.substr(0, key.rfind('/')));
+}
+
 std::optional<WriteId> DataModel::StateOfBackup(const std::string& location) const {
   const auto found = backups_.find(location);
   return found == backups_.end() ? std::nullopt : std::optional(found->second);

@@ -62,6 +62,11 @@ class DataModel {
   // The newest restorable state that `state` includes.
   std::optional<WriteId> FindNewestRestorable(WriteId state, const std::string& store);
 
+  // Whether the first store has the write under this revision, and not only in a later timeline.
+  bool HasRevision(WriteId write, std::int64_t revision) const;
+  // The oldest of the last `count` scheduled backups, if there were more; otherwise 0.
+  WriteId FindRetentionStart(std::size_t count) const;
+
   std::optional<WriteId> StateOfBackup(const std::string& location) const;
   // The key of a snapshot that is gone, although fewer than `count` scheduled ones came after it.
   std::optional<std::string> FindDeletedAmongNewestScheduled(std::size_t count);

@@ -62,9 +62,10 @@ void Drill::CheckStores() {
   const std::vector<WriteId> owed = ledger_.OwedUpTo(last_write_);
   if (!owed.empty()) Count("the store has what it owes");
   for (const WriteId write : owed) {
-    // With an archive, each point must be restorable. Without one, a later backup is enough.
-    const auto stored =
-        model_.FindNewestRestorable(options_.archives ? write : last_write_, kFirstStore);
+    // With an archive, each point since the oldest backup that retention keeps must be restorable.
+    // For other writes, a later state is enough.
+    const bool is_point = options_.archives && write >= model_.FindRetentionStart(kKeptBackups);
+    const auto stored = model_.FindNewestRestorable(is_point ? write : last_write_, kFirstStore);
     // The newest backups may all be of a history that was given up.
     if (stored < write && (options_.archives || write > debts_.replaced))
       return Fail("the store cannot restore " + Describe(write));

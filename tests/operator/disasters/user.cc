@@ -56,6 +56,7 @@ bool Drill::ApproveFirstChoice() {
   if (choices == nullptr || !ChoosesData(choices->front())) return false;
   const Json& choice = choices->front();
   if (kube::Text(choice, "/id") == kube::Annotation(cluster, kApprove)) return true;
+  if (site_->AcceptsWrites()) return false;  // it only offers other data
   const std::set<std::string> risks = RisksOf(choice);
   // After a planned stop, the user waits for the store, and for the target to take its handover.
   if (expected_.is_planned && risks.contains("UnreadableStore")) return true;
