@@ -82,7 +82,11 @@ void CloseCopies(const snapshot::StoredClosing& record, bool has_stopped, bool i
 Status DropKnownCopies(objectstore::ObjectStore& store, const backup_contract::FolderOrigin& given,
                        backup_contract::Resolution& resolution) {
   if (!given.known() || !resolution.copies) return {};
-  const backup_contract::FolderOrigin origin = TRY(snapshot::CompleteOrigin(store, given));
+  backup_contract::FolderOrigin origin = TRY(snapshot::CompleteOrigin(store, given));
+  // The members have yet to report their revision, and one that lagged has less than it records.
+  std::erase_if(origin.ancestors, [](const backup_contract::FolderPosition& entry) {
+    return entry.position.revision_max == backup_contract::kAnyRevision;
+  });
   std::erase_if(*resolution.copies, [&](const backup_contract::Copy& copy) {
     return Covers(origin.ancestors, copy) || Covers(origin.given_up, copy);
   });

@@ -58,8 +58,10 @@ backup_contract::Position WithStoredAncestors(const View& view,
 }  // namespace
 
 bool MayLackItsTimelines(const View& view) {
-  return model::TimelinesOf(view.desired().cluster, view.desired().history).empty() &&
-         WasAdopted(view);
+  const model::History& history = view.desired().history;
+  const backup_contract::FolderOrigin& origin = history.position.origin;
+  if (origin.known() && !IsNamedIn(origin.ancestors, "")) return false;
+  return model::TimelinesOf(view.desired().cluster, history).empty() && WasAdopted(view);
 }
 
 backup_contract::Position GuessPosition(const View& view,

@@ -136,10 +136,21 @@ bool MayLackOwnWrites(const View& view, const backup_contract::RestorePoint& poi
   });
 }
 
+// Whether the point has writes that the cluster has neither had nor replaced.
+bool HasLeftOwnHistory(const View& view, const backup_contract::RestorePoint& point) {
+  if (!view.formed() || MayLackItsTimelines(view)) return false;
+  const model::History& history = view.desired().history;
+  const backup_contract::Position own =
+      backup_contract::MakePosition(history.timelines, model::CurrentTimelineId(history),
+                                    ToHex(view.cluster_id().value), backup_contract::kAnyRevision);
+  return Compare(point.position, own) == Order::kDiverged;
+}
+
 // Whether another copy may have diverged from the point.
 bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
   if (!point.position.known()) return false;
   if (view.formed() && view.HasQuorum()) return true;
+  if (HasLeftOwnHistory(view, point)) return true;
   return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
     if (!answer.resolution) return false;
     const auto& obstacle = answer.resolution->obstacle;
@@ -180,7 +191,8 @@ Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
                                   : DescribeLostWrites(view, choice.time));
   const auto source = MakeStartRestore("", choice).source;
   Candidate candidate{std::move(choice), point.position};
-  if (answer.of_source && !view.HasQuorum() && MayLackOwnWrites(view, point))
+  if (!view.HasQuorum() && (answer.of_source ? MayLackOwnWrites(view, point)
+                                             : HasLeftOwnHistory(view, point)))
     candidate.Add(Concern::kOwnBackupsMayBeNewer);
   if (point.abandoned) candidate.Add(Concern::kAbandoned);
   for (const api::EtcdRestore& restore : view.observed().loss.restores) {
@@ -324,7 +336,10 @@ bool NoteOtherCopies(const View& view, const OwnData& own, Candidate& adoption,
     adoption.Add(Concern::kSourceIsNewer, folder, std::to_string(other.copy.position.revision()));
     if (other.order != Order::kDiverged || restores.empty()) continue;
     adoption.choice.side = view.desired().ns() + "/" + view.desired().name();
-    if (restores.front().choice.side.empty()) restores.front().choice.side = folder;
+    const auto theirs = std::ranges::find_if(
+        restores, [&](const Candidate& one) { return !Contains(own.position, one.position); });
+    Choice& restore = (theirs == restores.end() ? restores.front() : *theirs).choice;
+    if (restore.side.empty()) restore.side = folder;
   }
   return !noted.empty();
 }

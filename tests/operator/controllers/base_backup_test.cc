@@ -112,6 +112,8 @@ TEST_F(BaseBackupTest, AMovedClusterGetsOneInTheStoreOfTheMoveButACopyDoesNot) {
   Branch();
   EXPECT_FALSE(Reconcile());
   input_.cluster.spec.bootstrap->handover = "spring";
+  EXPECT_FALSE(Reconcile()) << "the store of the move may have been deleted since";
+  input_.stores.emplace_back().meta.name = "shared";
   ASSERT_TRUE(Reconcile());
   EXPECT_EQ(input_.backups.back().spec.store_ref.name, "shared");
 }

@@ -134,6 +134,7 @@ void DataModel::EraseFolder(const std::string& folder) {
 }
 
 void DataModel::SetStoreReachable(bool reachable) {
+  ForgetDeletedObjects();  // while the store can still tell
   store_reachable_ = reachable;
   disk.ClearFaults();
   if (reachable) return;

@@ -117,14 +117,17 @@ std::optional<WriteId> Drill::StateOf(const Json& choice) const {
     const bool is_named = action == "Adopt"
                               ? kube::Text(choice, "/description").find(name) != std::string::npos
                               : name == api::VolumeName(kube::Text(choice, "/member"));
-    if (is_named && volume.database)
-      newest = std::max(newest, std::optional(LastWriteIn(volume.database->State())));
+    if (!is_named || !volume.database) continue;
+    // Adopting a minority serves nothing. It leads to the choices of a quorum loss.
+    if (action == "Adopt" && volume.database->lags_behind == served_) return std::nullopt;
+    newest = std::max(newest, std::optional(LastWriteIn(volume.database->State())));
   }
   return newest;
 }
 
 void Drill::CheckChoices(const Json& choices) {
-  const auto first = StateOf(choices.front());
+  auto first = StateOf(choices.front());
+  if (first && has_unseen_copy_ && ledger_.HasGivenUpWrites(*first)) first.reset();
   for (const Json& choice : choices) {
     const auto state = StateOf(choice);
     if (!state) continue;
@@ -199,8 +202,10 @@ void Drill::CheckNewDatabase() {
              model_.Includes(last_write_, expected.at_least.value_or(0))) {
     Count(expected.event + (is_restored ? ": newest, from the store" : ": newest, from a volume"));
   } else if (expected.approvals == 0 && !expected.is_warned) {
-    // Only a released manifest may resume on older volumes, and it must then offer the newest copy.
-    if (is_restored || site_->Continues())
+    // Older volumes may resume with a released manifest, or while the store is down. The cluster
+    // must then offer the newest copy.
+    const bool had_outage = scene().clock().Now() < outage_end_ + seconds(10);
+    if (is_restored || (site_->Continues() && !had_outage))
       return Fail(result + " instead of " + Describe(expected.at_least) + ", without a warning");
     outdated_ = {expected.event, expected.at_least, before};
     return;
@@ -215,7 +220,7 @@ void Drill::CheckNewDatabase() {
 void Drill::CheckWarning(const Expectation& expected, const std::string& result) {
   if (expected.approvals > 0 && std::ranges::none_of(expected.risks, NamesLoss))
     return Fail(result + " instead of " + Describe(expected.at_least) + ", without such a risk");
-  if (expected.approvals > 0 && ledger_.HasGivenUpWrites(last_write_) &&
+  if (expected.approvals > 0 && ledger_.HasGivenUpWrites(last_write_) && !has_unseen_copy_ &&
       !expected.risks.contains("Abandoned") && !expected.risks.contains("Outdated"))
     return Fail(result + ", which was given up, without such a risk");
   Log("the newest state was " + Describe(expected.at_least));
@@ -233,7 +238,9 @@ void Drill::CheckDeadEnd() {
     if (volume.database && (volume.database == served_ || volume.database->lags_behind == served_))
       newest = std::max(newest, std::optional(LastWriteIn(volume.database->State())));
   }
-  if (newest) return Fail("nothing is offered, although " + Describe(newest) + " is left");
+  // A cluster that has never lacked data does not look into the folder of a rehearsal.
+  const bool may_be_rehearsed = rehearsals_ > 0 && model_.has_lost_objects();
+  if (newest && !may_be_rehearsed) return Fail("nothing is offered, although " + Describe(newest) + " is left");
   if (!model_.has_lost_objects()) return Fail("nothing is left, although the stores are sound");
   Count(expected_.event + ": nothing is left");
   is_over_ = true;
