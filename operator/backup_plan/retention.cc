@@ -28,13 +28,26 @@ Backup ToRetentionBackup(const api::EtcdBackup& run) {
   return out;
 }
 
-// The cluster IDs that restores have replaced are on record, newest last; the current one is not.
-// Each ID has two eras, because a quorum recovery also sets the revision back.
-std::ptrdiff_t EraOf(const api::EtcdBackup& run, const model::LastRestore& last_restore,
-                     std::optional<Time> recovered) {
-  const std::vector<std::string>& past = last_restore.past;
-  const bool later = recovered && run.status.completion_time >= recovered;
-  return 2 * (std::ranges::find(past, run.status.cluster_id) - past.begin()) + (later ? 1 : 0);
+// The cluster IDs that restores have replaced are on record, newest last. A re-created cluster may
+// not know the oldest ones. Each ID has two eras, because a quorum recovery also sets the revision
+// back.
+std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::EtcdCluster& cluster,
+                     const model::History& history) {
+  const std::vector<std::string>& past = history.last_restore.past;
+  const auto found = std::ranges::find(past, run.status.cluster_id);
+  const std::string current = model::RecordedClusterId(cluster, history);
+  if (found == past.end() && !current.empty() && run.status.cluster_id != current) return 0;
+  const bool later = history.recovered_at && run.status.completion_time >= history.recovered_at;
+  return 2 * (found - past.begin() + 1) + (later ? 1 : 0);
+}
+
+// Whether the backup may have writes that the cluster lacks, and that the user has not given up.
+bool MayBeOfOtherCopy(const api::EtcdBackup& run, const api::EtcdCluster& cluster,
+                      const model::PositionRecord& position) {
+  if (run.status.cluster_uid == cluster.meta.uid) return false;
+  const model::Comparison& comparison = position.comparison;
+  return !comparison.others.empty() ||
+         (position.origin.kind == backup_contract::kOriginVolumes && comparison.stores.empty());
 }
 
 // A cluster that was re-created with a new UID may run on older volumes, so that forks history too.
@@ -98,10 +111,9 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
   std::vector<Backup> failed;
   const std::optional<Time> served = LastDueTime(runs);
   const model::History history = model::HistoryOf(cluster);
-  const model::LastRestore& last_restore = history.last_restore;
   const std::optional<Time> recovered = history.recovered_at;
   const std::string timeline = model::CurrentTimelineId(history);
-  const auto eras = 2 * (std::ssize(last_restore.past) + 1);  // EraOf() is less than this
+  const auto eras = 2 * (std::ssize(history.last_restore.past) + 2);  // EraOf() is less than this
   for (const api::EtcdBackup& run : runs) {
     if (run.meta.deleted || !run.status.completion_time) continue;
     // With a selector, the newest run is the only record that its time was served.
@@ -111,13 +123,13 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     const bool ours = run.status.phase == api::BackupPhase::kCompleted &&
                       api::HadUid(cluster, run.status.cluster_uid) &&
                       run.spec.deletion_policy == api::Reclaim::kDelete;
-    if (!ours) continue;
+    if (!ours || MayBeOfOtherCopy(run, cluster, history.position)) continue;
     good.push_back(ToRetentionBackup(run));
     // Without test restores, a backup that counts as damaged would never expire.
     if (run.status.obstacle)
       good.back().verification = verifying ? Verification::kDamaged : Backup{}.verification;
     const bool current = IsOnTimeline(run, cluster, timeline);
-    good.back().era = EraOf(run, last_restore, recovered) + (current ? eras : 0);
+    good.back().era = EraOf(run, cluster, history) + (current ? eras : 0);
     // Revisions of different timelines cannot be compared, so among the older ones only the time
     // counts. Recoveries by operator 0.2.0 have no timeline, and only the last one is on record.
     const bool before_recovery = recovered && run.status.completion_time < recovered;

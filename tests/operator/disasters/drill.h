@@ -255,6 +255,7 @@ class Drill {
   bool is_pausing_ = false;  // clients do not write
   // The user has taken older data without a choice of the newer, and so has not given that up.
   bool has_unseen_copy_ = false;
+  bool has_rehearsal_written_ = false;
   bool can_undo_ = false;  // the volumes from before the last restore were complete
   Expectation expected_;
   std::optional<Outdated> outdated_;

@@ -166,7 +166,9 @@ void Drill::CheckFailedRestore(const Json& restore) {
   if (!failed_restores_.insert(kube::Uid(restore)).second) return;
   const std::string message = kube::Name(restore) + ": " + kube::Text(restore, "/status/message");
   const bool lacks_volumes = kube::Flag(restore, "/spec/undo") && !can_undo_;
-  if (!HasExcuseToFail() && !lacks_volumes) return Fail("EtcdRestore " + message);
+  // Nothing is the newest beside a rehearsal with writes of its own.
+  const bool is_ambiguous = kube::Flag(restore, "/spec/source/newest") && has_rehearsal_written_;
+  if (!HasExcuseToFail() && !lacks_volumes && !is_ambiguous) return Fail("EtcdRestore " + message);
   Log(message);
   Count("a restore has failed, as it had to");
 }
@@ -240,7 +242,8 @@ void Drill::CheckDeadEnd() {
   }
   // A cluster that has never lacked data does not look into the folder of a rehearsal.
   const bool may_be_rehearsed = rehearsals_ > 0 && model_.has_lost_objects();
-  if (newest && !may_be_rehearsed) return Fail("nothing is offered, although " + Describe(newest) + " is left");
+  if (newest && !may_be_rehearsed)
+    return Fail("nothing is offered, although " + Describe(newest) + " is left");
   if (!model_.has_lost_objects()) return Fail("nothing is left, although the stores are sound");
   Count(expected_.event + ": nothing is left");
   is_over_ = true;

@@ -309,6 +309,7 @@ void Drill::StartRehearsal(bool writes) {
   if (!options_.archives) TakeBackup();
   Work(12);
   if (writes) WriteAt(other, LastWriteIn(copy->State()));
+  has_rehearsal_written_ = writes;
   other.scene.Put(resources::kEtcdBackups, "rehearsed",
                   {{"clusterRef", RefTo("a")}, {"storeRef", RefTo(kFirstStore)}});
   for (int second = 0; second < 5; ++second) Tick(false);

@@ -29,7 +29,8 @@ bool IsLost(const MemberView& member, Cause cause) {
   switch (cause) {
     case Cause::kDataGone:
       // A pod cannot start without its volume, and a node that responds would report a start.
-      if (pod != nullptr && pod->phase == PodPhase::kPending && !pod->node_silent_since) return true;
+      if (pod != nullptr && pod->phase == PodPhase::kPending && !pod->node_silent_since)
+        return true;
       return pod == nullptr || pod->node.empty() || pod->phase == PodPhase::kFailed ||
              pod->phase == PodPhase::kSucceeded || HasUnusableData(*pod);
     case Cause::kNodeGone:
