@@ -46,6 +46,9 @@ struct Comparison {
   // The first of them, from FormatOffer(). It is also the value of api::kAnnotationNewerBackup, and
   // removing that annotation gives them up.
   std::string offer{};
+  // The user has approved the volumes before their revision was known, and so chooses again if they
+  // turn out to lack writes.
+  bool was_approved = false;
   bool operator==(const Comparison&) const = default;
 };
 

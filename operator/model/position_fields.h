@@ -53,6 +53,7 @@ void Fields(V& v, model::Comparison& o) {
   v("stores", o.stores);
   v("others", o.others);
   v("offer", o.offer);
+  v("wasApproved", o.was_approved);
 }
 
 template <typename V>

@@ -198,6 +198,8 @@ model::AnnotationChanges InheritPosition(const Context& context, model::History 
     const auto declined = FindDeclinedCopies(view);
     model::ResumeOrigin(history, folder, id, view.now());
     model::GiveUp(history, declined);
+    history.position.comparison.was_approved =
+        plan::FindApprovedSet(view, plan::EarlierVolumeSets(view)) != nullptr;
     if (position.outdated || !declined.empty())
       model::ForkAtOrigin(history, context.desired.uid(), id);
   }

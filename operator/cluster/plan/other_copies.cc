@@ -53,7 +53,7 @@ std::optional<Order> OrderOf(const View& view, const OwnData& own, const StoreAn
 }
 
 bool Blocks(const View& view, const OwnData& own, const OtherCopy& other) {
-  if (Continues(view)) return true;
+  if (Continues(view) || view.desired().history.position.comparison.was_approved) return true;
   if (!other.answer->is_named) return false;
   // A copy with writes of its own is a cluster of its own, as for staging, unless its source has
   // stopped or has continued its data.

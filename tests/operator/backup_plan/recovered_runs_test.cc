@@ -85,5 +85,45 @@ TEST_F(ForkedRetentionTest, AClusterWithANewUidKeepsItsOwnBackupAndExpiresTheOld
   EXPECT_EQ(Deleted(runs), "day-1 day-2 ");
 }
 
+class RecreatedRetentionTest : public ForkedRetentionTest {
+ protected:
+  RecreatedRetentionTest() {
+    const std::string identity = api::MakeIdentityRecord(cluster_, "u");
+    cluster_.meta.uid = "new";
+    cluster_.meta.annotations[std::string(api::kAnnotationIdentity)] = identity;
+    cluster_.meta.annotations[std::string(api::kAnnotationClusterId)] = "c3";
+    runs_[2].status.cluster_uid = "new";
+    runs_[2].status.cluster_id = "c3";
+  }
+  void Store(const model::History& history) {
+    for (const auto& [name, value] : model::WriteHistory(history)) {
+      if (value) cluster_.meta.annotations[name] = *value;
+    }
+  }
+
+  std::vector<api::EtcdBackup> runs_ = {RunOfDay(1, 800), RunOfDay(2, 900), RunOfDay(3, 500)};
+};
+
+TEST_F(RecreatedRetentionTest, TheBackupsOfACopyThatTheClusterMayLackStay) {
+  model::History history;
+  history.position.origin = {"db/a/new", backup_contract::kOriginVolumes};
+  Store(history);
+  EXPECT_EQ(Deleted(runs_), "") << "no store has answered";
+  history.position.comparison = {.stores = {"s"}, .others = {{"db/a/u"}}};
+  Store(history);
+  EXPECT_EQ(Deleted(runs_), "") << "the copy is offered";
+  history.position.comparison.others.clear();
+  Store(history);
+  EXPECT_EQ(Deleted(runs_), "day-1 day-2 ");
+}
+
+TEST_F(RecreatedRetentionTest, AClusterIdThatIsNotOnRecordIsOlderThanThoseThatAre) {
+  runs_[1].status.cluster_id = "c2";
+  model::History history;
+  history.last_restore.past = {"c2"};
+  Store(history);
+  EXPECT_EQ(Deleted(runs_), "day-1 day-2 ") << "the oldest comes first";
+}
+
 }  // namespace
 }  // namespace quorate::op::backup_plan

@@ -153,5 +153,24 @@ TEST(ShortDrillTest, TheStagingCopyOfAWokenClusterResumes) {
   ExpectToPass(drill);
 }
 
+// The adoption had no fork yet, so its survivor could not be compared with the store.
+TEST(ShortDrillTest, ASurvivorOfOutdatedVolumesIsNotTheFirstChoice) {
+  Drill drill(1, {});
+  drill.Work(20);
+  drill.RestoreEarlierWrite();
+  drill.Work(20);
+  drill.DeleteAndApply({.current_volumes = 0, .old_volumes = 0b001, .outage_seconds = 6});
+  ExpectToPass(drill);
+}
+
+// Its PVC had the revision of the closing, so the store's copy seemed to be contained in it.
+TEST(ShortDrillTest, ALaggingSurvivorIsComparedWithTheStoreByItsOwnRevision) {
+  Drill drill(1, {});
+  drill.Work(20);
+  drill.DeleteAndApply({.current_volumes = 0b001, .survivor_lag = 5, .outage_seconds = 22});
+  drill.Work(40);
+  ExpectToPass(drill);
+}
+
 }  // namespace
 }  // namespace quorate::op::disasters

@@ -305,6 +305,8 @@ class Scene {
     } else if (word == "stopping") {
       slot_.pod->terminating = true;
       slot_.server.reset();
+    } else if (word == "pod-pending") {
+      slot_.pod->phase = PodPhase::kPending;
     } else if (word == "pod-failed") {
       slot_.pod->phase = PodPhase::kFailed;
       slot_.pod->problem = value;
