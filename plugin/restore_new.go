@@ -62,6 +62,9 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 	}
 	if text := describeReplacedContinuation(specOf(plan.cluster), c.namespace, name); text != "" && o.into == "" {
 		plan.note("%s", text)
+	} else if manifest == nil && o.into == "" {
+		plan.note("If your manifest has continueFrom, wait for the new cluster's first backup, and run this before you apply it: "+
+			`kubectl -n %s patch etcdcluster %s --type merge -p '{"spec":{"bootstrap":null}}'`, c.namespace, name)
 	}
 	if err := setBootstrap(plan.cluster, source); err != nil {
 		return err

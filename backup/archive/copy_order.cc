@@ -105,6 +105,19 @@ bool IsGivenUpByFolderWithoutData(const StoreContents& contents, const RankedCop
   });
 }
 
+// A restore or a recovery discards only what its own cluster has had, also on a shared timeline.
+bool HasWritesDiscardedBy(const RankedCopy& one, const RankedCopy& other) {
+  const Position& theirs = other.copy.position;
+  return std::ranges::any_of(one.origin.ancestors, [&](const FolderPosition& taken) {
+    const bool had_them = taken.folder == other.head.folder ||
+                          Covers(other.origin.ancestors, {taken.folder, taken.position});
+    return had_them &&
+           Contains(WithoutReplaced(one.copy.position), WithoutReplaced(taken.position)) &&
+           CountMissing(theirs, taken.position) <
+               CountMissing(WithoutReplaced(theirs), taken.position);
+  });
+}
+
 // Of two folders with the same writes, the one that has gone on by a restore or a recovery stays,
 // or else the descendant, because its accounts and manifests may be newer.
 bool MakesRedundant(const RankedCopy& one, const RankedCopy& other) {
@@ -203,12 +216,14 @@ void SortByLoss(RankedCopies& tips) {
       if (span.last > longest[span.timeline].last) longest[span.timeline] = span;
     }
   }
+  const RankedCopies all = tips;
   std::ranges::stable_sort(tips, {}, [&](const RankedCopy* tip) {
-    // The other tips still want what this one has replaced.
     const Position kept = WithoutReplaced(tip->copy.position);
     std::int64_t loss = 0;
     for (const auto& [timeline, span] : longest) loss += CountMissing(kept, {{span}});
-    return std::pair(loss, tip->origin.ancestors.size());
+    const bool has_discarded_writes =
+        std::ranges::any_of(all, [&](auto* other) { return HasWritesDiscardedBy(*tip, *other); });
+    return std::tuple(has_discarded_writes, loss, tip->origin.ancestors.size());
   });
 }
 

@@ -33,7 +33,8 @@ struct Tips {
 // Leaves out the copies that another one contains, and those that the user has declined: given up,
 // or replaced by a restore or a recovery. If there is a copy, there is a tip.
 Tips FindTips(const StoreContents& contents, const RankedCopies& copies);
-// The tip that lacks the fewest writes of the others comes first.
+// The tip that lacks the fewest writes of the others comes first. Those with writes that another
+// has discarded come last.
 void SortByLoss(RankedCopies& tips);
 
 }  // namespace quorate::backup::archive

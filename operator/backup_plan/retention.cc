@@ -42,12 +42,16 @@ std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::EtcdCluster& cluster
 }
 
 // Whether the backup may have writes that the cluster lacks, and that the user has not given up.
-bool MayBeOfOtherCopy(const api::EtcdBackup& run, const api::EtcdCluster& cluster,
-                      const model::PositionRecord& position) {
+bool MayBeOfOtherCopy(const api::EtcdBackup& run, const api::EtcdBackupSchedule& schedule,
+                      const api::EtcdCluster& cluster, const model::PositionRecord& position) {
   if (run.status.cluster_uid == cluster.meta.uid) return false;
   const model::Comparison& comparison = position.comparison;
-  return !comparison.others.empty() ||
-         (position.origin.kind == backup_contract::kOriginVolumes && comparison.stores.empty());
+  // A store that the schedule no longer names is never compared.
+  const bool awaits_comparison =
+      position.origin.kind == backup_contract::kOriginVolumes &&
+      run.spec.store_ref == schedule.spec.store_ref &&
+      std::ranges::count(comparison.stores, run.spec.store_ref.name) == 0;
+  return awaits_comparison || !comparison.others.empty();
 }
 
 // A cluster that was re-created with a new UID may run on older volumes, so that forks history too.
@@ -123,7 +127,7 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     const bool ours = run.status.phase == api::BackupPhase::kCompleted &&
                       api::HadUid(cluster, run.status.cluster_uid) &&
                       run.spec.deletion_policy == api::Reclaim::kDelete;
-    if (!ours || MayBeOfOtherCopy(run, cluster, history.position)) continue;
+    if (!ours || MayBeOfOtherCopy(run, schedule, cluster, history.position)) continue;
     good.push_back(ToRetentionBackup(run));
     // Without test restores, a backup that counts as damaged would never expire.
     if (run.status.obstacle)

@@ -289,6 +289,7 @@ class ClusterValuesTest(unittest.TestCase):
         with api_server() as flags:
             self.assertIn(advice, notes("backup: {existingStore: s}", *flags))
             self.assertNotIn(advice, notes("", *flags))
+            self.assertNotIn(advice, notes("backup: {existingStore: s, restoreNewest: true, restoreFrom: prod/orders}", *flags))
             self.assertNotIn("backup.continue", notes("backup: {existingStore: s, continue: true}", *flags))
             self.assertIn("no effect", notes("backup: {existingStore: s, continue: true, restoreNewest: true}", *flags))
 

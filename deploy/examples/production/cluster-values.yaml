@@ -14,7 +14,7 @@ backup:
       secretRef: {name: backup-keys}
       key: key-1
   archive: true
-  continue: true
+  continue: true  # with Helm 3, installing then needs permission to get the EtcdCluster CRD
 spec:
   scheduling:
     antiAffinity: Required

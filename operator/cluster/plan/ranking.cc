@@ -220,7 +220,17 @@ Candidates RestoreCandidates(const View& view, std::int64_t newest) {
         continue;
       }
       while (place < std::ssize(all) && !RanksAbove(next, *(all.begin() + place))) ++place;
-      all.insert(all.begin() + place++, std::move(next));
+      // For folders without an origin, the resolver names the original first, whatever it lacks.
+      const auto contained =
+          std::find_if(all.begin(), all.begin() + place, [&](const auto& listed) {
+            return !next.choice.side.empty() && !listed.choice.side.empty() &&
+                   next.choice.risks.size() <= listed.choice.risks.size() &&
+                   CountMissing(listed.position, next.position) > 0 &&
+                   DescendsFrom(next.position, listed.position) &&
+                   Contains(next.position, listed.position);
+          });
+      all.insert(contained, std::move(next));
+      ++place;
     }
   }
   all.resize(std::min(all.size(), kRestoreChoicesMax));

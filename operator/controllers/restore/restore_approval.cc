@@ -42,8 +42,9 @@ bool CameWithBootstrappedCluster(const RestoreInput& input) {
   const auto& bootstrap = cluster.spec.bootstrap;
   const bool is_new = model::RecordedClusterId(cluster, input.history).empty() &&
                       input.history.last_restore.restores.empty();
-  return is_new && bootstrap && bootstrap->restore && restore.meta.created &&
-         cluster.meta.created && *restore.meta.created <= *cluster.meta.created + kAppliedTogether;
+  const bool takes_stored_data = bootstrap && (bootstrap->restore || bootstrap->continue_from);
+  return is_new && takes_stored_data && restore.meta.created && cluster.meta.created &&
+         *restore.meta.created <= *cluster.meta.created + kAppliedTogether;
 }
 
 // The usual plan adds no term, so that it keeps its ID when the operator is upgraded.
@@ -148,7 +149,8 @@ std::string WhyPlanIdIsRequired(const RestoreInput& input) {
   }
   if (ApprovalOf(restore).empty()) return "";
   if (CameWithBootstrappedCluster(input)) {
-    return "this EtcdRestore was created together with a cluster that has spec.bootstrap.restore, "
+    return "this EtcdRestore was created together with a cluster that takes its data from a backup "
+           "store, "
            "so it may be a copy of one that has already run";
   }
   // Typically a mistyped restore that was left beside the corrected one.

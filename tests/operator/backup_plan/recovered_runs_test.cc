@@ -14,6 +14,7 @@ constexpr api::Time kFirstDay{std::chrono::hours(24 * 10000)};
 api::EtcdBackup RunOfDay(int day, std::int64_t revision) {
   api::EtcdBackup run;
   run.meta.name = "day-" + std::to_string(day);
+  run.spec.store_ref.name = "s";
   run.spec.deletion_policy = api::Reclaim::kDelete;
   run.status.phase = api::BackupPhase::kCompleted;
   run.status.cluster_uid = "u";
@@ -50,6 +51,7 @@ class ForkedRetentionTest : public testing::Test {
   // What a schedule with keepLast: 1 deletes.
   std::string Deleted(const std::vector<api::EtcdBackup>& runs) const {
     api::EtcdBackupSchedule schedule;
+    schedule.spec.store_ref.name = "s";
     schedule.spec.retention.keep_last = 1;
     std::string names;
     for (const ExpiredRun& run :
@@ -109,6 +111,9 @@ TEST_F(RecreatedRetentionTest, TheBackupsOfACopyThatTheClusterMayLackStay) {
   history.position.origin = {"db/a/new", backup_contract::kOriginVolumes};
   Store(history);
   EXPECT_EQ(Deleted(runs_), "") << "no store has answered";
+  history.position.comparison.stores = {"far"};
+  Store(history);
+  EXPECT_EQ(Deleted(runs_), "") << "only another store has answered";
   history.position.comparison = {.stores = {"s"}, .others = {{"db/a/u"}}};
   Store(history);
   EXPECT_EQ(Deleted(runs_), "") << "the copy is offered";

@@ -177,6 +177,16 @@ TEST_F(TestRestoreTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApprova
   EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
 }
 
+TEST_F(TestRestoreTest, ARestoreThatCameWithAContinuedClusterNeedsANewApproval) {
+  input_.cluster.emplace().spec.bootstrap.emplace().continue_from.emplace();
+  input_.cluster->meta.created = input_.now;
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  Serve(*input_.cluster, "beef");
+  EndPod(kPassed);
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
+}
+
 TEST_F(TestRestoreTest, AChoiceOfANewClusterNeedsNoSecondApproval) {
   input_.cluster.emplace().spec.bootstrap.emplace().restore.emplace();
   input_.cluster->meta.created = input_.now;

@@ -111,7 +111,8 @@ std::optional<WriteId> Drill::StateOf(const Json& choice) const {
     std::erase_if(states, [&](WriteId state) { return !base || !model_.Includes(state, *base); });
     return states.size() == 1 ? std::optional(*states.begin()) : std::nullopt;
   }
-  // Volumes without a known revision are compared once they run. CheckNewDatabase judges the result.
+  // Volumes without a known revision are compared once they run. CheckNewDatabase judges the
+  // result.
   if (action == "Adopt" && kube::Number(choice, "/revision") == 0 && RisksOf(choice).empty())
     return std::nullopt;
   std::optional<WriteId> newest;

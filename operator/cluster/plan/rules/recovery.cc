@@ -29,7 +29,9 @@ bool IsLost(const MemberView& member, Cause cause) {
   switch (cause) {
     case Cause::kDataGone:
       // A pod cannot start without its volume, and a node that responds would report a start.
-      if (pod != nullptr && pod->phase == PodPhase::kPending && !pod->node_silent_since)
+      // A PVC that is only being deleted still has its data.
+      if (pod != nullptr && pod->phase == PodPhase::kPending && !pod->node_silent_since &&
+          (member.volume() == nullptr || !member.volume()->terminating))
         return true;
       return pod == nullptr || pod->node.empty() || pod->phase == PodPhase::kFailed ||
              pod->phase == PodPhase::kSucceeded || HasUnusableData(*pod);
