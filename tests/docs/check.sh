@@ -56,7 +56,7 @@ paths() {
       [[ $word =~ ^[A-Za-z0-9_.][A-Za-z0-9_./-]*$ ]] || continue
       case $word in
         build/* | member/* | quorate.dev/* | quorate.invalid/* | app.kubernetes.io/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
-        pods/* | topology.kubernetes.io/* | ghcr.io/* | cert-manager.io/* | helm.quorate.dev/*) continue ;;  # names of APIs and registries
+        pods/* | topology.kubernetes.io/* | ghcr.io/* | cert-manager.io/* | velero.io/* | helm.quorate.dev/*) continue ;;  # names of APIs and registries
         NAMESPACE/* | db/* | old/* | rehearsal/*) continue ;;            # locations in a backup store
         FORMAT.md | .cc) continue ;;                                     # any of them
         */*) ;;

@@ -11,6 +11,7 @@ quorate_library(operator_plan
     last_members.cc rules/lost_slot.cc rules/check_data_source.cc rules/reattach.cc describe_action.cc
     rules/check_history.cc approval.cc choices.cc rules/failed_restore.cc quotas.cc rules/sync_quotas.cc earlier_data.cc
     failure_domain.cc planned_downtime.cc purpose.cc
-    candidate.cc closing.cc older_data.cc ranking.cc rules/hand_over.cc rules/planned_stop.cc other_copies.cc
+    candidate.cc closing.cc older_data.cc ranking.cc restore_candidates.cc
+    rules/hand_over.cc rules/planned_stop.cc other_copies.cc
     rules/compare_copies.cc
   USES base backup_contract operator_api operator_model)

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "operator/cluster/plan/older_data.h"
+
 namespace quorate::op::plan {
 namespace {
 
@@ -117,6 +119,54 @@ bool NeedsApproval(const View& view, const api::Choice& choice) {
     // With spec.repair, the user has accepted the loss of what cannot come back.
     return risk != Risk::kDamagedStore || !view.formed();
   });
+}
+
+bool LosesLess(const backup_contract::Position& copy, const backup_contract::Position& other) {
+  const backup_contract::Order order = Compare(copy, other);
+  if (order != backup_contract::Order::kDiverged && order != backup_contract::Order::kUnknown)
+    return order == backup_contract::Order::kContains;
+  return CountMissing(copy, other) < CountMissing(other, copy);
+}
+
+bool IsNewerCopy(const Candidate& copy, const Candidate& other) {
+  if (!copy.position.known() || !other.position.known())
+    return SeemsNewer(copy.choice, other.choice);
+  return Compare(copy.position, other.position) == backup_contract::Order::kContains;
+}
+
+bool HasRisk(const Candidate& copy, api::Risk risk) {
+  return std::ranges::count(copy.choice.risks, risk) > 0;
+}
+
+bool RanksAbove(const Candidate& copy, const Candidate& other) {
+  const auto is_sound = [](const Candidate& one) {
+    return !HasRisk(one, api::Risk::kAbandoned) && !HasRisk(one, api::Risk::kFailedBefore);
+  };
+  if (is_sound(copy) != is_sound(other)) return is_sound(copy);
+  if (Compare(copy.position, other.position) == backup_contract::Order::kDiverged)
+    return LosesLess(copy.position, other.position);
+  const bool is_safe = copy.choice.risks.empty();
+  return is_safe == other.choice.risks.empty() || Contains(copy.position, other.position)
+             ? IsNewerCopy(copy, other)
+             : is_safe;
+}
+
+Concern ConcernOf(const backup_contract::Obstacle& obstacle) {
+  namespace contract = backup_contract;
+  const std::string& reason = obstacle.reason;
+  if (reason == contract::kReasonAmbiguousSource) return Concern::kForkInStore;
+  if (reason == contract::kReasonHandedOver || reason == contract::kReasonHandoverWithdrawn)
+    return Concern::kHandedOver;
+  const bool is_gone =
+      reason == contract::kReasonBackupDamaged || reason == contract::kReasonBucketNotFound;
+  return is_gone ? Concern::kDamagedStore : Concern::kUnreadableStore;
+}
+
+void NoteObstacle(const StoreAnswer& answer, Candidate& candidate) {
+  if (const auto& obstacle = answer.resolution->obstacle) {
+    candidate.Add(ConcernOf(*obstacle), answer.store,
+                  "(" + obstacle->reason + "): " + obstacle->message);
+  }
 }
 
 }  // namespace quorate::op::plan

@@ -63,4 +63,17 @@ api::Choice ToChoice(Candidate candidate);
 // Whether only the user may take this choice, even if the spec asks for its kind.
 bool NeedsApproval(const View& view, const api::Choice& choice);
 
+using Candidates = std::vector<Candidate>;
+
+// Of diverged copies, the one that lacks fewer of the other's revisions loses less.
+bool LosesLess(const backup_contract::Position& copy, const backup_contract::Position& other);
+bool IsNewerCopy(const Candidate& copy, const Candidate& other);
+bool HasRisk(const Candidate& copy, api::Risk risk);
+// A copy that was given up, or that has failed, comes late however much it has.
+bool RanksAbove(const Candidate& copy, const Candidate& other);
+
+Concern ConcernOf(const backup_contract::Obstacle& obstacle);
+// Adds the concern of the answer's obstacle, if it has one.
+void NoteObstacle(const StoreAnswer& answer, Candidate& candidate);
+
 }  // namespace quorate::op::plan
