@@ -103,4 +103,16 @@ backup_contract::Order GuessOrder(const std::optional<Time>& first,
   return first > second ? Order::kContains : Order::kContained;
 }
 
+bool IsBetterSide(const StoreAnswer& answer, const Candidate& side, const Candidate& listed) {
+  const auto& copies = answer.resolution->copies;
+  if (side.choice.side.empty() || listed.choice.side.empty() || !side.position.known() ||
+      !listed.position.known() || side.choice.risks.size() > listed.choice.risks.size() ||
+      (copies && std::ranges::any_of(*copies, &backup_contract::Copy::has_origin)))
+    return false;
+  const std::int64_t gain = CountMissing(listed.position, side.position);
+  const bool has_discarded_writes = gain != CountMissing({listed.position.spans}, side.position);
+  return side.position.spans.back().timeline == listed.position.spans.back().timeline &&
+         !has_discarded_writes && CountMissing(side.position, listed.position) < gain;
+}
+
 }  // namespace quorate::op::plan

@@ -12,6 +12,7 @@
 
 #include "backup/contract/folder_origin.h"
 #include "backup/contract/position.h"
+#include "operator/cluster/plan/candidate.h"
 #include "operator/cluster/plan/view.h"
 #include "operator/model/timeline.h"
 
@@ -35,5 +36,9 @@ bool SeemsNewer(const VolumeFacts& volume, const api::Choice& restore);
 // Compares the PVCs of two clusters by the times at which they were retained.
 backup_contract::Order GuessOrder(const std::optional<Time>& first,
                                   const std::optional<Time>& second);
+
+// Of folders without an origin, the resolver names the original first, whatever it lacks. Their
+// positions are comparable only if they have a timeline in common.
+bool IsBetterSide(const StoreAnswer& answer, const Candidate& side, const Candidate& listed);
 
 }  // namespace quorate::op::plan

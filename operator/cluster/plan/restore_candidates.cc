@@ -66,7 +66,8 @@ bool HasLeftOwnHistory(const View& view, const backup_contract::RestorePoint& po
 }
 
 // Whether another copy may have diverged from the point.
-bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
+bool IsBranch(const View& view, const StoreAnswer& own_answer,
+              const backup_contract::RestorePoint& point) {
   if (!point.position.known()) return false;
   if (view.formed() && view.HasQuorum()) return true;
   if (HasLeftOwnHistory(view, point)) return true;
@@ -79,7 +80,12 @@ bool IsBranch(const View& view, const backup_contract::RestorePoint& point) {
     // A copy's timeline starts later than the state that it has taken.
     const bool is_of_copy = std::ranges::count(newest.spans, point.position.spans.front().timeline,
                                                &backup_contract::Span::timeline) == 0;
-    return order == Order::kDiverged || (order == Order::kContained && is_of_copy);
+    // A cluster may be backed up long after its data has moved to another name.
+    const bool has_moved = answer.of_source != own_answer.of_source && newest.known() &&
+                           newest.spans.front().timeline != point.position.spans.front().timeline &&
+                           std::ranges::count(newest.spans, point.position.spans.front().last,
+                                              &backup_contract::Span::last) > 0;
+    return order == Order::kDiverged || (order == Order::kContained && (is_of_copy || has_moved));
   });
 }
 
@@ -123,7 +129,7 @@ Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
                 .discarded_revisions = CountDiscarded(view, point, newest),
                 .side = point.side};
   // Another branch may have writes from before the time of this one.
-  const bool is_branch = point.abandoned || !point.side.empty() || IsBranch(view, point);
+  const bool is_branch = point.abandoned || !point.side.empty() || IsBranch(view, answer, point);
   choice.description = "Restore revision " + std::to_string(point.revision) +
                        " from EtcdBackupStore " + answer.store + " (base backup " + point.location +
                        "). " +
@@ -159,16 +165,10 @@ Candidates RestoreCandidates(const View& view, std::int64_t newest) {
         continue;
       }
       while (place < std::ssize(all) && !RanksAbove(next, *(all.begin() + place))) ++place;
-      // For folders without an origin, the resolver names the original first, whatever it lacks.
-      const auto contained =
-          std::find_if(all.begin(), all.begin() + place, [&](const auto& listed) {
-            return !next.choice.side.empty() && !listed.choice.side.empty() &&
-                   next.choice.risks.size() <= listed.choice.risks.size() &&
-                   CountMissing(listed.position, next.position) > 0 &&
-                   DescendsFrom(next.position, listed.position) &&
-                   Contains(next.position, listed.position);
-          });
-      all.insert(contained, std::move(next));
+      const auto worse = std::find_if(all.begin(), all.begin() + place, [&](const auto& listed) {
+        return IsBetterSide(answer, next, listed);
+      });
+      all.insert(worse, std::move(next));
       ++place;
     }
   }

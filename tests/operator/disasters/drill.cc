@@ -140,6 +140,8 @@ void Drill::RestoreEarlierWrite() {
       acknowledged_[random_.Below(acknowledged_.size())].write, kFirstStore);
   const auto target = std::ranges::find(acknowledged_, write.value_or(0), &Acknowledged::write);
   if (target == acknowledged_.end() || !model_.HasRevision(target->write, target->revision)) return;
+  // Its backup may be of the other timeline.
+  if (!options_.archives && ledger_.IsFork(target->revision, target->write)) return;
   expected_ = {.event = "restore", .exactly = write};
   const bool by_time = options_.archives && random_.Chance(300) && target->is_timed &&
                        options_.clock_skew.count() == 0;

@@ -13,6 +13,12 @@ std::set<WriteId> Ledger::StatesAt(const std::string& timeline, std::int64_t rev
   return found == states_.end() ? std::set<WriteId>() : found->second;
 }
 
+bool Ledger::IsFork(std::int64_t revision, WriteId state) const {
+  return std::ranges::count_if(states_, [&](const auto& noted) {
+           return noted.first.second == revision && noted.second.contains(state);
+         }) > 1;
+}
+
 void Ledger::GiveUp(WriteId other, WriteId kept) {
   for (const WriteId write : WritesOf(other)) given_up_.insert(write);
   for (const WriteId write : WritesOf(kept)) given_up_.erase(write);

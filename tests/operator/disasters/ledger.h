@@ -30,6 +30,8 @@ class Ledger {
   void NoteState(const std::string& timeline, std::int64_t revision, WriteId state);
   // Several states if clusters with the same timeline have reached the revision.
   std::set<WriteId> StatesAt(const std::string& timeline, std::int64_t revision) const;
+  // Whether several timelines have this state at this revision, as after a recovery.
+  bool IsFork(std::int64_t revision, WriteId state) const;
 
   // The user keeps `kept`, and does without the writes that only `other` has.
   void GiveUp(WriteId other, WriteId kept);
