@@ -69,14 +69,22 @@ Error WhyNotRestorable(StoreContents contents, const Trace& trace,
 }
 
 // A cluster may be backed up long after its data has moved on, so that time is not the data's.
-void EndAtDeparture(const StoreContents& contents, const Trace& tip, RecoveryRange& range) {
+void EndAtDeparture(const StoreContents& contents, const Trace& tip,
+                    const backup_contract::Position& position, RecoveryRange& range) {
   const backup_contract::FolderOrigin* const origin = contents.OriginOf(tip.folder);
-  if (origin == nullptr) return;
+  if (origin == nullptr || range.folder == tip.folder) return;
   for (const backup_contract::FolderPosition& entry : origin->ancestors) {
     const auto taken = snapshot::ParseArchiveTime(entry.time);
-    if (taken.ok() && range.folder != tip.folder &&
-        range.last <= LastInherited(entry.position, range.timeline, range.cluster_id))
+    if (taken.ok() && range.last <= LastInherited(entry.position, range.timeline, range.cluster_id))
       range.until = std::min(range.until, *taken);
+  }
+  // An ancestor without an origin has recorded only the start of its timeline.
+  for (const snapshot::StoredTimeline& later : contents.timelines) {
+    if (contents.OriginOf(later.folder) == nullptr && later.folder != range.folder &&
+        later.record.source_timeline == range.timeline &&
+        LastInherited(position, later.id, "") != 0 &&
+        range.last <= LastInherited(position, range.timeline, range.cluster_id))
+      range.until = std::min(range.until, later.start);
   }
 }
 
@@ -169,7 +177,7 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
       if (folder != tip.folder && std::ranges::count(lineage.tips, folder, &Trace::folder) > 0)
         continue;
       end.last_kept = std::max(end.last_kept, LastKept(contents, tip, copy.position, end.range));
-      EndAtDeparture(contents, tip, end.range);
+      EndAtDeparture(contents, tip, copy.position, end.range);
     }
   }
   const auto tip_of = [&](const RangeEnd& end) -> const Trace& {

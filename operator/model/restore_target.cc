@@ -23,13 +23,16 @@ std::vector<std::string> RestoreTargetArguments(const api::RestoreSpec& source) 
   return words;
 }
 
-std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path) {
+std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path,
+                               const std::string& timeline) {
   const std::vector<std::string> parts = strings::Split(path, '/');
   const bool is_own = parts.size() >= 2 && parts[0] == cluster.meta.namespace_name &&
                       parts[1] == cluster.meta.name &&
                       (parts.size() == 2 || api::HadUid(cluster, parts[2]));
   const std::vector<Timeline> timelines = TimelinesOf(cluster);
-  return is_own && !timelines.empty() ? backup_contract::FormatTimelines(timelines) : "";
+  if (timelines.empty()) return "";
+  const bool is_own_fork = timelines.back().id == timeline && timelines.back().source == path;
+  return is_own || is_own_fork ? backup_contract::FormatTimelines(timelines) : "";
 }
 
 bool UsesResolver(const api::ClusterSpec& spec, const api::RestoreSpec& source) {

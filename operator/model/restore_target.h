@@ -15,8 +15,10 @@ namespace quorate::op::model {
 std::vector<std::string> RestoreTargetArguments(const api::RestoreSpec& source);
 
 // The cluster's timelines for kTimelinesVariable, because the store may not have the newest record
-// yet. Empty if it has none, or if `path` is not among its own backups.
-std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path);
+// yet. Empty if it has none, or if the source is neither among its own backups nor the start of its
+// current timeline.
+std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path,
+                               const std::string& timeline);
 
 // An image whose quoratectl has the resolver: the cluster's own, unless that is too old.
 std::string ResolverImageOf(const api::ClusterSpec& spec, std::string_view default_repository);

@@ -290,7 +290,7 @@ void Drill::Rebuild() {
 void Drill::StartRehearsal(bool writes) {
   if (planned_.shared_folder == site_->folder()) return;  // it would be refused as HandedOver
   LetStoresCatchUp();
-  if (is_over_ || model_.has_lost_objects() || rehearsals_ > 0) return;
+  if (is_over_ || model_.has_lost_objects() || rehearsals_ > 0 || has_unseen_copy_) return;
   Log(writes ? "* a rehearsal starts, and writes" : "* a rehearsal starts");
   other_site_ = MakeSite(site_->ns());
   Site& other = *other_site_;

@@ -11,6 +11,7 @@
 #include "operator/cluster/plan/earlier_data.h"
 #include "operator/model/origin.h"
 #include "operator/model/timeline.h"
+#include "tests/operator/api/history_edits.h"
 #include "tests/operator/cluster/plan/model.h"
 
 namespace quorate::op::plan {
