@@ -215,10 +215,10 @@ func (a approval) choose(id string, yes bool, namespace string) (choice, error) 
 		return *named, nil
 	case id != "":
 		return choice{}, fmt.Errorf("%s has no choice %s; an ID changes when its plan does", a.reference(), id)
-	case slices.ContainsFunc(a.choices, func(one choice) bool { return one.Side != "" && one.Action != "Reopen" }):
-		return choice{}, fmt.Errorf("several clusters have writes of their own, so there is no default; run: %s --choice ID", a.command(namespace))
 	case first.isOffer():
 		return choice{}, fmt.Errorf("nothing of %s is waiting for approval; for %s, run: %s", a.clusterName, first.subject(), command)
+	case slices.ContainsFunc(a.choices, func(one choice) bool { return one.Side != "" && one.Action != "Reopen" }):
+		return choice{}, fmt.Errorf("several clusters have writes of their own, so there is no default; run: %s --choice ID", a.command(namespace))
 	case yes && (first.Warning != "" || len(first.Risks) > 0):
 		return choice{}, fmt.Errorf("the first choice has a warning; to approve it anyway: %s --yes", command)
 	}

@@ -80,8 +80,7 @@ void EndAtDeparture(const StoreContents& contents, const Trace& tip,
   }
   // An ancestor without an origin has recorded only the start of its timeline.
   for (const snapshot::StoredTimeline& later : contents.timelines) {
-    if (contents.OriginOf(later.folder) == nullptr && later.folder != range.folder &&
-        later.record.source_timeline == range.timeline &&
+    if (later.folder != range.folder && later.record.source_timeline == range.timeline &&
         LastInherited(position, later.id, "") != 0 &&
         range.last <= LastInherited(position, range.timeline, range.cluster_id))
       range.until = std::min(range.until, later.start);

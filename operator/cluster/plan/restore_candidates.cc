@@ -164,7 +164,15 @@ Candidates RestoreCandidates(const View& view, std::int64_t newest) {
         if (listed->choice.side.empty()) listed->choice.side = point.side;
         continue;
       }
-      while (place < std::ssize(all) && !RanksAbove(next, *(all.begin() + place))) ++place;
+      // A restored cluster starts above the revisions in its source's folder, so of two points with
+      // the same writes, it takes the one whose clients have seen higher revisions.
+      const auto is_above = [&](const Candidate& listed) {
+        return RanksAbove(next, listed) ||
+               (answer.of_source && next.choice.risks.size() <= listed.choice.risks.size() &&
+                Compare(next.position, listed.position) == Order::kSame &&
+                next.position.revision() > listed.position.revision());
+      };
+      while (place < std::ssize(all) && !is_above(*(all.begin() + place))) ++place;
       const auto worse = std::find_if(all.begin(), all.begin() + place, [&](const auto& listed) {
         return IsBetterSide(answer, next, listed);
       });

@@ -244,7 +244,7 @@ void BackupRemoval::RecordLeftBehind(const api::EtcdBackup& backup, const Outcom
              {"reason", outcome.why_kept}});
   const std::string note = "the stored backup at " + target +
                            " was not deleted: " + outcome.why_kept +
-                           "; delete it with quoratectl backup delete";
+                           "; it can still be restored, or deleted with quoratectl backup delete";
   context_.events.Record(api::ToJson(backup), EventType::kWarning, "BackupLeftBehind", "Delete",
                          note);
   // A namespace that is being deleted accepts no events; events about the namespace itself are kept

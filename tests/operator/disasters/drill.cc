@@ -143,8 +143,11 @@ void Drill::RestoreEarlierWrite() {
   // Its backup may be of the other timeline.
   if (!options_.archives && ledger_.IsFork(target->revision, target->write)) return;
   expected_ = {.event = "restore", .exactly = write};
+  // The first backup is later than its last write.
+  const WriteId parent = model_.ParentOf(target->write);
+  const bool has_earlier_base = model_.FindNewestRestorable(parent, kFirstStore) == parent;
   const bool by_time = options_.archives && random_.Chance(300) && target->is_timed &&
-                       options_.clock_skew.count() == 0;
+                       options_.clock_skew.count() == 0 && has_earlier_base;
   if (by_time) Count("restore by time");
   const Json point = by_time ? Json{{"time", kube::FormatTime(target->time)}}
                              : Json{{"revision", target->revision}, {"timeline", target->timeline}};
