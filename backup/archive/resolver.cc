@@ -71,14 +71,16 @@ Error WhyNotRestorable(StoreContents contents, const Trace& trace,
 // A cluster may be backed up long after its data has moved on, so that time is not the data's.
 void EndAtDeparture(const StoreContents& contents, const Trace& tip,
                     const backup_contract::Position& position, RecoveryRange& range) {
+  if (range.folder == tip.folder) return;
+  const backup_contract::FolderOrigin none;
   const backup_contract::FolderOrigin* const origin = contents.OriginOf(tip.folder);
-  if (origin == nullptr || range.folder == tip.folder) return;
-  for (const backup_contract::FolderPosition& entry : origin->ancestors) {
+  for (const backup_contract::FolderPosition& entry :
+       (origin != nullptr ? *origin : none).ancestors) {
     const auto taken = snapshot::ParseArchiveTime(entry.time);
     if (taken.ok() && range.last <= LastInherited(entry.position, range.timeline, range.cluster_id))
       range.until = std::min(range.until, *taken);
   }
-  // An ancestor without an origin has recorded only the start of its timeline.
+  // A cluster without an origin has recorded only the start of its timeline.
   for (const snapshot::StoredTimeline& later : contents.timelines) {
     if (later.folder != range.folder && later.record.source_timeline == range.timeline &&
         LastInherited(position, later.id, "") != 0 &&
