@@ -64,6 +64,7 @@ class DataModel {
 
   // Whether the first store has the write under this revision, and not only in a later timeline.
   bool HasRevision(WriteId write, std::int64_t revision) const;
+  bool IsArchived(WriteId write) const { return HasRevision(write, 0); }
   // The oldest of the last `count` scheduled backups, if there were more; otherwise 0.
   WriteId FindRetentionStart(std::size_t count) const;
 

@@ -170,8 +170,10 @@ void Drill::CheckFailedRestore(const Json& restore) {
   if (!failed_restores_.insert(kube::Uid(restore)).second) return;
   const std::string message = kube::Name(restore) + ": " + kube::Text(restore, "/status/message");
   const bool lacks_volumes = kube::Flag(restore, "/spec/undo") && !can_undo_;
-  // Nothing is the newest beside a rehearsal with writes of its own.
-  const bool is_ambiguous = kube::Flag(restore, "/spec/source/newest") && has_rehearsal_written_;
+  // Beside a rehearsal with writes of its own, neither "newest" nor a time names one state.
+  const bool is_ambiguous =
+      has_rehearsal_written_ && kube::Text(restore, "/spec/source/timeline").empty() &&
+      !kube::Flag(restore, "/spec/undo") && message.find("several clusters") != std::string::npos;
   if (!HasExcuseToFail() && !lacks_volumes && !is_ambiguous) return Fail("EtcdRestore " + message);
   Log(message);
   Count("a restore has failed, as it had to");
@@ -199,6 +201,10 @@ void Drill::CheckNewDatabase() {
   highest_revision_ = std::max(highest_revision_, first_revision_);
   if (is_restored || expected.is_undo) before_restore_ = before;
   Disturb(scene().clock().Now() + kArchiverStartMax);
+  // A recovered timeline whose parent has no segment has points only from its base backup on.
+  const auto stored = model_.FindNewestRestorable(last_write_, kFirstStore);
+  if (!is_restored && stored && !model_.IsArchived(*stored))
+    Disturb(scene().clock().Now() + kBackupTimeMax);
   if (!model_.Includes(last_write_, before)) debts_.replaced = std::max(before, last_write_);
 
   if (expected.exactly) {
