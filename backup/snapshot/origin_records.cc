@@ -37,6 +37,20 @@ void MergeOrigin(const FolderOrigin& record, FolderOrigin& origin) {
   origin.reopened = std::max(origin.reopened, record.reopened);
 }
 
+// A cluster knows only its own timelines and their source. Its ancestors' entries have the rest.
+backup_contract::Position WithEarlierSpans(backup_contract::Position position,
+                                           const std::vector<FolderPosition>& ancestors) {
+  std::vector<backup_contract::Span>& spans = position.spans;
+  for (const FolderPosition& ancestor : ancestors) {
+    const std::vector<backup_contract::Span>& earlier = ancestor.position.spans;
+    if (spans.empty()) break;
+    const auto oldest =
+        std::ranges::find(earlier, spans.back().timeline, &backup_contract::Span::timeline);
+    if (oldest != earlier.end()) spans.insert(spans.end(), oldest + 1, earlier.end());
+  }
+  return position;
+}
+
 }  // namespace
 
 bool IsOriginKey(const std::string& key) {
@@ -68,9 +82,10 @@ Result<FolderOrigin> CompleteOrigin(objectstore::ObjectStore& store, FolderOrigi
   const std::vector<FolderPosition> taken = origin.ancestors;
   for (const FolderPosition& entry : taken) {
     FolderOrigin parent = TRY(ReadOrigin(store, entry.folder));
+    const backup_contract::Position position = WithEarlierSpans(entry.position, parent.ancestors);
     // The parent may have restored other data after this cluster had left it.
     std::erase_if(parent.ancestors, [&](const FolderPosition& earlier) {
-      const backup_contract::Order order = Compare(entry.position, earlier.position);
+      const backup_contract::Order order = Compare(position, earlier.position);
       return earlier.folder == origin.folder || order == backup_contract::Order::kContained ||
              order == backup_contract::Order::kDiverged;
     });

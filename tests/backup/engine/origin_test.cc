@@ -67,6 +67,22 @@ TEST(OriginTest, TheLineageSurvivesTheDeletionOfAFolderInBetween) {
   EXPECT_TRUE(Covers(stored.ancestors, OriginalAt(36)));
 }
 
+// The data has moved to ns2, was rebuilt there, and has moved back.
+TEST(OriginTest, DistantAncestorsAreInheritedThroughPositionsThatDoNotNameThem) {
+  using backup_contract::ParsePosition;
+  BackupWorld world;
+  const FolderOrigin rebuilt{
+      "ns2/db/3",
+      backup_contract::kOriginRestore,
+      {{"ns2/db/2", ParsePosition("t1:100:120,initial@a:0:36;;120")}, {"ns/db/1", InitialAt(36)}}};
+  ASSERT_TRUE(snapshot::StoreOrigin(world.store, rebuilt).ok());
+  const FolderOrigin back{"ns/db/4",
+                          backup_contract::kOriginRestore,
+                          {{"ns2/db/3", ParsePosition("t2:200:230,t1:0:120;;230")}}};
+  EXPECT_TRUE(
+      Covers(snapshot::CompleteOrigin(world.store, back).value().ancestors, OriginalAt(36)));
+}
+
 TEST(OriginTest, ADamagedRecordOrOneOfAnotherFolderIsLeftOut) {
   for (const std::string& text : {std::string(), std::string("[1]"), std::string("{\"folder\": 7}"),
                                   FormatFolderOrigin(ResumedOrigin())}) {
