@@ -76,8 +76,19 @@ bool IsNamedIn(const std::vector<FolderPosition>& entries, const std::string& fo
   return std::ranges::count(entries, folder, &FolderPosition::folder) > 0;
 }
 
+Position WithEarlierSpans(Position position, const std::vector<FolderPosition>& ancestors) {
+  std::vector<Span>& spans = position.spans;
+  for (const FolderPosition& ancestor : ancestors) {
+    const std::vector<Span>& earlier = ancestor.position.spans;
+    if (spans.empty()) break;
+    const auto oldest = std::ranges::find(earlier, spans.back().timeline, &Span::timeline);
+    if (oldest != earlier.end()) spans.insert(spans.end(), oldest + 1, earlier.end());
+  }
+  return position;
+}
+
 Order Compare(const FolderOrigin& origin, const Position& position, const Copy& copy) {
-  const Order order = Compare(position, copy.position);
+  const Order order = Compare(WithEarlierSpans(position, origin.ancestors), copy.position);
   if (!origin.known() || origin.folder == copy.folder) return order;
   if (Covers(origin.ancestors, copy)) return order == Order::kSame ? order : Order::kContains;
   if (Covers(origin.given_up, copy)) return Order::kContains;

@@ -72,6 +72,8 @@ Copy MakeCopy(const FolderOrigin& origin, Position position);
 // position has run on, and is not covered.
 bool Covers(const std::vector<FolderPosition>& entries, const Copy& copy);
 bool IsNamedIn(const std::vector<FolderPosition>& entries, const std::string& folder);
+// A cluster knows only its own timelines and their source. Its ancestors' entries have the rest.
+Position WithEarlierSpans(Position position, const std::vector<FolderPosition>& ancestors);
 // Compares the data at `position` of the cluster with this origin. What it has given up counts as
 // contained. Without an origin, only the positions count.
 Order Compare(const FolderOrigin& origin, const Position& position, const Copy& copy);

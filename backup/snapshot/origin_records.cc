@@ -37,20 +37,6 @@ void MergeOrigin(const FolderOrigin& record, FolderOrigin& origin) {
   origin.reopened = std::max(origin.reopened, record.reopened);
 }
 
-// A cluster knows only its own timelines and their source. Its ancestors' entries have the rest.
-backup_contract::Position WithEarlierSpans(backup_contract::Position position,
-                                           const std::vector<FolderPosition>& ancestors) {
-  std::vector<backup_contract::Span>& spans = position.spans;
-  for (const FolderPosition& ancestor : ancestors) {
-    const std::vector<backup_contract::Span>& earlier = ancestor.position.spans;
-    if (spans.empty()) break;
-    const auto oldest =
-        std::ranges::find(earlier, spans.back().timeline, &backup_contract::Span::timeline);
-    if (oldest != earlier.end()) spans.insert(spans.end(), oldest + 1, earlier.end());
-  }
-  return position;
-}
-
 }  // namespace
 
 bool IsOriginKey(const std::string& key) {

@@ -14,6 +14,29 @@ namespace {
 // Opening a handle may cost a request for credentials, so a short chain is read without a pool.
 constexpr std::size_t kFetchThreads = 16;
 
+// The restored state, and the nearest folders that it came from. With these, the cluster recognizes
+// its ancestors also in a second store that lacks the restored folder.
+std::vector<backup_contract::FolderPosition> StateAndAncestors(
+    const backup::archive::StoreContents& target, const Source& source) {
+  constexpr std::size_t kBytesMax = 900;
+  std::vector<backup_contract::FolderPosition> states = {source.State()};
+  const backup_contract::FolderOrigin* const origin = target.OriginOf(states.front().folder);
+  if (origin == nullptr) return states;
+  const backup_contract::Position kept{
+      WithEarlierSpans(states.front().position, origin->ancestors).spans,
+      states.front().position.revision_max};
+  for (const backup_contract::FolderPosition& ancestor : origin->ancestors) {
+    if (ancestor.folder.empty() ||
+        !Contains(kept, {ancestor.position.spans, ancestor.position.revision_max}))
+      continue;
+    states.push_back({ancestor.folder, ancestor.position, ancestor.time});
+    if (FormatFolderPositions(states).size() <= kBytesMax) continue;
+    states.pop_back();
+    break;
+  }
+  return states;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(const OpenStore& open,
@@ -117,7 +140,7 @@ ReportFields StateFields(const BackupRun& run, const backup::archive::StoreConte
     if (FormatFolderPositions(states).size() > kStatesBytesMax) states.pop_back();
   }
   return {{backup_contract::kRestoredStateField,
-           backup_contract::FormatFolderPositions({source.State()})},
+           backup_contract::FormatFolderPositions(StateAndAncestors(target, source))},
           {backup_contract::kTargetStatesField, FormatFolderPositions(states)}};
 }
 

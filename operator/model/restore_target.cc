@@ -24,14 +24,16 @@ std::vector<std::string> RestoreTargetArguments(const api::RestoreSpec& source) 
 }
 
 std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path,
-                               const std::string& timeline) {
+                               const api::RestoreSpec& source) {
   const std::vector<std::string> parts = strings::Split(path, '/');
   const bool is_own = parts.size() >= 2 && parts[0] == cluster.meta.namespace_name &&
                       parts[1] == cluster.meta.name &&
                       (parts.size() == 2 || api::HadUid(cluster, parts[2]));
   const std::vector<Timeline> timelines = TimelinesOf(cluster);
   if (timelines.empty()) return "";
-  const bool is_own_fork = timelines.back().id == timeline && timelines.back().source == path;
+  const bool is_own_fork = timelines.back().id == source.timeline &&
+                           timelines.back().source == path &&
+                           timelines.back().start_revision == source.revision;
   return is_own || is_own_fork ? backup_contract::FormatTimelines(timelines) : "";
 }
 

@@ -18,7 +18,7 @@ std::vector<std::string> RestoreTargetArguments(const api::RestoreSpec& source);
 // yet. Empty if it has none, or if the source is neither among its own backups nor the start of its
 // current timeline.
 std::string TimelinesForSource(const api::EtcdCluster& cluster, const std::string& path,
-                               const std::string& timeline);
+                               const api::RestoreSpec& source);
 
 // An image whose quoratectl has the resolver: the cluster's own, unless that is too old.
 std::string ResolverImageOf(const api::ClusterSpec& spec, std::string_view default_repository);

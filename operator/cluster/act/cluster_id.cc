@@ -101,6 +101,11 @@ void RecordSource(const Context& context, const plan::RestoredData& restored,
   state.time = api::FormatTime(WallSeconds(context));
   if (history.last_restore.restore.empty()) state.handover = history.position.received;
   model::AddAncestor(history, std::move(state));
+  // The origin has room for only a few, and the sources of earlier restores must stay in it.
+  for (std::size_t i = 1; i < restored.state.size() && history.last_restore.restores.size() <= 1;
+       ++i) {
+    if (restored.state[i].folder != own) model::AddAncestor(history, restored.state[i]);
+  }
   model::GiveUp(history, history.last_restore.restore.empty()
                              ? FindCopiesOfDeclinedVolumes(context, restored.target_states)
                              : restored.target_states);

@@ -55,7 +55,7 @@ std::map<std::string, std::string> RestoreVariables(const plan::Desired& desired
       {contract::kDeletedAccountsVariable,
        model::FormatAccountRecord({accounts.deleted_users, accounts.deleted_roles})},
       {contract::kTimelinesVariable,
-       model::TimelinesForSource(desired.cluster, source.path, source.spec.timeline)}};
+       model::TimelinesForSource(desired.cluster, source.path, source.spec)}};
   std::erase_if(variables, [](const auto& variable) { return variable.second.empty(); });
   if (IsInPlace(desired)) return variables;
   if (source.spec.newest.value_or(false) || source.spec.path.ends_with("/latest"))

@@ -76,8 +76,8 @@ void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
   }
   for (const std::string& word : model::RestoreTargetArguments(PinnedSourceOf(input)))
     job.command.push_back(word);
-  if (auto timelines = model::TimelinesForSource(*input.cluster, SourcePathOf(input),
-                                                 PinnedSourceOf(input).timeline);
+  if (auto timelines =
+          model::TimelinesForSource(*input.cluster, SourcePathOf(input), PinnedSourceOf(input));
       !timelines.empty()) {
     job.environment[backup_contract::kTimelinesVariable] = std::move(timelines);
   }

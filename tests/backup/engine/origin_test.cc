@@ -67,6 +67,17 @@ TEST(OriginTest, TheLineageSurvivesTheDeletionOfAFolderInBetween) {
   EXPECT_TRUE(Covers(stored.ancestors, OriginalAt(36)));
 }
 
+// A second store may have no object of the folder in between.
+TEST(OriginTest, ARestoredClusterContainsWhatItsSourceHasInherited) {
+  using backup_contract::ParsePosition;
+  const FolderOrigin origin{"ns/db/3",
+                            backup_contract::kOriginRestore,
+                            {{"ns/db/2", ParsePosition("t1:100:120,initial@a:0:36;;120")}}};
+  const backup_contract::Position own = ParsePosition("t2:200:230,t1:0:120;;230");
+  EXPECT_EQ(Compare(origin, own, OriginalAt(36)), Order::kContains);
+  EXPECT_EQ(Compare(origin, own, OriginalAt(37)), Order::kDiverged);
+}
+
 // The data has moved to ns2, was rebuilt there, and has moved back.
 TEST(OriginTest, DistantAncestorsAreInheritedThroughPositionsThatDoNotNameThem) {
   using backup_contract::ParsePosition;

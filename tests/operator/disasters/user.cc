@@ -150,7 +150,8 @@ void Drill::TakeOfferedCopy() {
 
 void Drill::GiveUpOtherData() {
   // A backup may find the other data before the store is asked again.
-  for (int second = 0; second < 65 && WarnsOfOtherData() && OfferedCopies().empty(); ++second)
+  for (int second = 0; second < 65 && !is_over_ && WarnsOfOtherData() && OfferedCopies().empty();
+       ++second)
     Tick(true);
   if (is_over_ || !WarnsOfOtherData()) return;
   bool lacks_writes = model_.has_lost_objects();
