@@ -248,8 +248,11 @@ void Drill::Write() {
   last_write_ = WriteAt(*site_, last_write_);
   highest_revision_ = std::max(highest_revision_, served_->history.revision());
   if (planned_.is_running) return;  // a restore by time cannot tell the writes of one second apart
+  // A new line has times only from the end of its first segment on.
+  const bool is_timed = site_->pods.IsArchiving(site_->Timeline()) &&
+                        scene().clock().Now() - std::chrono::seconds(10) >= debts_.calm_from;
   acknowledged_.push_back({last_write_, served_->history.revision(), site_->Timeline(),
-                           scene().clock().WallNow(), site_->pods.IsArchiving(site_->Timeline())});
+                           scene().clock().WallNow(), is_timed});
 }
 
 void Drill::Tick(bool may_write) {
