@@ -244,8 +244,9 @@ TEST_F(BackupTest, TheStoreHasTheManifestsAndTheNewestPointOfAnEarlierCluster) {
             0);
   EXPECT_THAT(Backup({"resolve", "ns/db", "-w", "json"}).out,
               testing::AllOf(
-                  testing::StartsWith(R"({"cluster":"ns/db","folder":"ns/db/u",)"),
-                  testing::HasSubstr(R"("manifests":{"kind":"List"},"manifestsFolder":"ns/db/u",)"),
+                  testing::StartsWith(R"({"cluster":"ns/db","copies":[{"folder":"ns/db/u",)"),
+                  testing::HasSubstr(R"(],"folder":"ns/db/u","manifests":{"kind":"List"},)"),
+                  testing::HasSubstr(R"("manifestsFolder":"ns/db/u",)"),
                   testing::HasSubstr(R"("newestRevision":22,)")));
   etcd_ = std::make_unique<EtcdServer>(Part("etcd"));
   ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
