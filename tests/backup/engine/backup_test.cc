@@ -242,12 +242,12 @@ TEST_F(BackupTest, ReportsTellTheOperatorTheTimelineAndWhetherThereIsNewerData) 
 TEST_F(BackupTest, TheStoreHasTheManifestsAndTheNewestPointOfAnEarlierCluster) {
   ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=u"}).exit,
             0);
-  EXPECT_THAT(Backup({"resolve", "ns/db", "-w", "json"}).out,
-              testing::AllOf(
-                  testing::StartsWith(R"({"cluster":"ns/db","copies":[{"folder":"ns/db/u",)"),
-                  testing::HasSubstr(R"(],"folder":"ns/db/u","manifests":{"kind":"List"},)"),
-                  testing::HasSubstr(R"("manifestsFolder":"ns/db/u",)"),
-                  testing::HasSubstr(R"("newestRevision":22,)")));
+  EXPECT_THAT(
+      Backup({"resolve", "ns/db", "-w", "json"}).out,
+      testing::AllOf(testing::StartsWith(R"({"cluster":"ns/db","copies":[{"folder":"ns/db/u",)"),
+                     testing::HasSubstr(R"(],"folder":"ns/db/u","manifests":{"kind":"List"},)"),
+                     testing::HasSubstr(R"("manifestsFolder":"ns/db/u",)"),
+                     testing::HasSubstr(R"("newestRevision":22,)")));
   etcd_ = std::make_unique<EtcdServer>(Part("etcd"));
   ASSERT_TRUE(etcd_->AwaitHealthy()) << etcd_->Log();
   ASSERT_EQ(Backup({"save", "--cluster-namespace=ns", "--cluster-name=db", "--cluster-uid=v"}).exit,

@@ -150,6 +150,9 @@ void Drill::TakeOfferedCopy() {
 
 void Drill::GiveUpOtherData() {
   // A backup may find the other data before the store is asked again.
+  Await("the comparison", [&] {
+    return !WarnsOfOtherData() || !kube::Annotation(scene().Cluster(), kNewerBackup).empty();
+  });
   for (int second = 0; second < 65 && !is_over_ && WarnsOfOtherData() && OfferedCopies().empty();
        ++second)
     Tick(true);
