@@ -139,11 +139,14 @@ Plan OfferChoices(const View& view, Plan wait) {
   wait.look_again = view.now() + std::chrono::seconds(10);
   const std::vector<Choice> choices = LossChoices(view);
   if (choices.empty()) {
-    const std::string warnings = StoreWarnings(view);
-    wait.waiting_for =
-        "a backup, but none can be restored. " + (warnings.empty() ? "" : warnings + " ") +
-        "If volumes were retained, inspect them: kubectl -n " + view.desired().ns() +
-        " get pvc -l " + std::string(api::kLabelCluster) + "=" + view.desired().name();
+    std::string notes = StoreWarnings(view);
+    if (!notes.empty()) notes += " ";
+    if (Continues(view) && HasNeverFormed(view))
+      notes += "You can name another source in spec.bootstrap.continueFrom. ";
+    wait.waiting_for = "a backup, but none can be restored. " + notes +
+                       "If volumes were retained, inspect them: kubectl -n " + view.desired().ns() +
+                       " get pvc -l " + std::string(api::kLabelCluster) + "=" +
+                       view.desired().name();
     return wait;
   }
   const Choice& first = choices.front();
