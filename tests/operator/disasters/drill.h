@@ -263,6 +263,7 @@ class Drill {
   std::set<std::string> failed_restores_;  // UIDs
   std::shared_ptr<Database> served_;
   std::int64_t first_revision_ = 0;  // at which clients found served_
+  WriteId first_state_ = 0;          // likewise
   std::int64_t highest_revision_ = 0;
   WriteId last_write_ = 0;
   std::optional<WriteId> before_restore_;

@@ -185,6 +185,7 @@ void Drill::CheckNewDatabase() {
   first_revision_ = served_->history.revision();
   const KeyValues state = served_->State();
   const WriteId before = std::exchange(last_write_, LastWriteIn(state));
+  first_state_ = last_write_;
   ledger_.NoteState(site_->Timeline(), first_revision_, last_write_);
   const std::string result =
       "after the " + expected.event + ", clients get " + Describe(last_write_);

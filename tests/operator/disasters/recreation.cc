@@ -273,7 +273,8 @@ void Drill::Rebuild() {
   const Json* items = kube::Find(answer, "/manifests/items");
   if (answer.contains("obstacle") || items == nullptr) {
     // The plugin refuses, and the user falls back on Git.
-    if (!model_.has_lost_objects() && rehearsals_ == 0)
+    // The store may have the record of a recovery before it owes the recovered state.
+    if (!model_.has_lost_objects() && rehearsals_ == 0 && expected_.at_least >= first_state_)
       return Fail("the cluster cannot be rebuilt from an intact store");
     expected_.event = "refused rebuild";
     return Recreate(GitWithSource(kFirstStore));
