@@ -111,7 +111,16 @@ void DateBackupsWithoutLeader(const StoreContents& contents, std::vector<RangeEn
 }
 
 // A report has room for only a few points, and the best of each side must be among them.
-void OfferSides(const Lineage& lineage, NewestStates& newest) {
+void OfferSides(const StoreContents& contents, const Lineage& lineage, NewestStates& newest) {
+  const auto keeps = [&](const Trace& tip, const RecoveryRange& range) {
+    return range.last <= LastKept(contents, tip, PositionOf(newest.records, tip), range);
+  };
+  // A side without a backup of its own has its best state in the folder of an ancestor.
+  const auto is_of = [&](const Trace& tip, const RecoveryRange& range) {
+    return range.folder == tip.folder || std::ranges::all_of(lineage.tips, [&](const Trace& one) {
+             return range.folder != one.folder && keeps(one, range) == (&one == &tip);
+           });
+  };
   std::vector<std::string> described;
   auto next = newest.ends.begin();
   for (const Trace& tip : lineage.tips) {
@@ -119,10 +128,11 @@ void OfferSides(const Lineage& lineage, NewestStates& newest) {
     described.push_back(tip.folder + (tip.folder == newest.original ? " (the original, " : " (") +
                         "revision " + std::to_string(tip.state.revision) + " at " +
                         snapshot::ToText(tip.state.time) + ")");
-    const auto best = std::find_if(next, newest.ends.end(), [&](const RangeEnd& end) {
-      return end.range.folder == tip.folder;
-    });
-    if (best != newest.ends.end()) std::rotate(next++, best, best + 1);
+    const auto best = std::find_if(next, newest.ends.end(),
+                                   [&](const RangeEnd& end) { return is_of(tip, end.range); });
+    if (best == newest.ends.end()) continue;
+    best->side = tip.folder;
+    std::rotate(next++, best, best + 1);
   }
   if (lineage.tips.size() == 1 && !lineage.is_given_up) {
     newest.obstacle = failure::Ambiguous(
@@ -195,7 +205,7 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
                       IsOnTrace(end.range, tip_of(end)), end.range.until, end.range.last);
   });
   if (is_ambiguous) {
-    OfferSides(lineage, newest);
+    OfferSides(contents, lineage, newest);
   } else if (newest.ends.empty() || !is_newest(newest.ends.front())) {
     newest.obstacle = WhyNotRestorable(contents, first, heads);
   }

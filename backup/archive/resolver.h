@@ -20,6 +20,7 @@ namespace quorate::backup::archive {
 struct RangeEnd {
   RecoveryRange range;
   std::int64_t last_kept = 0;  // the last revision that the newest state is known to descend from
+  std::string side{};          // if the copies have diverged: the folder whose best end this is
 
   bool abandoned() const { return range.last > last_kept; }
 };

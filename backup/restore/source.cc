@@ -142,20 +142,18 @@ void ListEnds(const archive::NewestStates& newest, const std::string& timeline,
               Resolved& resolved) {
   std::vector<backup_contract::RestorePoint>& points = resolved.resolution.points;
   const archive::RecoveryRange* previous = nullptr;
-  std::vector<std::string> sides = newest.sides;
   for (const archive::RangeEnd& end : newest.ends) {
     const archive::RecoveryRange& range = end.range;
     if (points.size() == backup_contract::kRestorePointsMax) return;
     if (!timeline.empty() && range.timeline != timeline) continue;
-    const bool is_side = std::erase(sides, range.folder) > 0;
     // The backups of an idle cluster all have one state.
-    if (!is_side && previous != nullptr && previous->cluster_id == range.cluster_id &&
+    if (end.side.empty() && previous != nullptr && previous->cluster_id == range.cluster_id &&
         previous->timeline == range.timeline && previous->line == range.line &&
         previous->last == range.last)
       continue;
     if (points.empty()) resolved.folder = range.folder;
     points.push_back({range.last_backup, range.timeline, range.last, snapshot::ToText(range.until),
-                      end.abandoned(), is_side ? range.folder : "",
+                      end.abandoned(), end.side,
                       MakePosition(newest.records, range.timeline, range.cluster_id, range.last)});
     previous = &range;
   }
