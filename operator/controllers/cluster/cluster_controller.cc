@@ -133,8 +133,22 @@ ClusterController::ClusterController(const Context& context, ClusterWorld& world
       losses_(context),
       closings_(context) {}
 
+Result<Json> ClusterController::ReadCluster(const ObjectRef& ref) {
+  auto cached = context_.cached.Get(resources::kEtcdClusters, ref);
+  {
+    const MutexLock lock(mutex_);
+    const auto outdated = outdated_versions_.find(ref);
+    if (outdated == outdated_versions_.end()) return cached;
+    if (!cached.ok() || kube::ResourceVersion(*cached) != outdated->second) {
+      outdated_versions_.erase(outdated);
+      return cached;
+    }
+  }
+  return context_.live.Get(resources::kEtcdClusters, ref);
+}
+
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
-  const auto object = context_.cached.Get(resources::kEtcdClusters, ref);
+  const auto object = ReadCluster(ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
     RunUpkeep(context_, ref, nullptr, /*is_valid=*/false);
     metrics_.ForgetCluster(ref.ns, ref.name);
@@ -207,6 +221,10 @@ Status ClusterController::TakeStep(Pass& pass) {
   if (kube::Uid(object) != pass.cluster.meta.uid) {
     return Error{Code::kNotFound,
                  "another EtcdCluster has been created with the name " + ToString(ref)};
+  }
+  if (kube::ResourceVersion(object) != pass.cluster.meta.resource_version) {
+    const MutexLock lock(mutex_);
+    outdated_versions_.emplace(ref, pass.cluster.meta.resource_version);
   }
   api::EtcdCluster fresh = TRY(api::FromJson<api::EtcdCluster>(object));
   fresh = TRY(RepairHistory(context_.live, std::move(fresh)));

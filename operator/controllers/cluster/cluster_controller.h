@@ -9,9 +9,11 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 
+#include "foundation/base/mutex.h"
 #include "operator/cluster/status/cluster_status.h"
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/controllers/backup/backup_index.h"
@@ -49,6 +51,9 @@ class ClusterController : public runtime::Reconciler {
     bool from_cache = true;  // `cluster` may be older than the last status that was written
   };
 
+  // Reads from the cache, unless a live read has shown that the cache is behind. The observers start
+  // and delete pods, and would otherwise undo what they did for the newer object.
+  Result<kube::Json> ReadCluster(const kube::ObjectRef& ref);
   // What is requested. An error tells why that cannot be kept.
   Result<Pass> Begin(api::EtcdCluster cluster);
   // Adds the present state and the plan.
@@ -77,6 +82,8 @@ class ClusterController : public runtime::Reconciler {
   backup::BackupIndex backups_;
   LossObserver losses_;
   ClosingObserver closings_;
+  Mutex mutex_;
+  std::map<kube::ObjectRef, std::string> outdated_versions_ QUORATE_GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::op::controllers::cluster
