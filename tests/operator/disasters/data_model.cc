@@ -74,7 +74,8 @@ std::optional<WriteId> DataModel::StateOfBackup(const std::string& location) con
 
 std::optional<std::string> DataModel::FindDeletedAmongNewestScheduled(std::size_t count) {
   ForgetDeletedObjects();
-  for (const std::string& key : std::span(scheduled_).last(std::min(count, scheduled_.size()))) {
+  count = std::min(count, scheduled_.size() - scheduled_before_undo_);
+  for (const std::string& key : std::span(scheduled_).last(count)) {
     if (std::ranges::count(intact_, key, &Object::key) == 0) return key;
   }
   return std::nullopt;

@@ -71,6 +71,8 @@ class DataModel {
   std::optional<WriteId> StateOfBackup(const std::string& location) const;
   // The key of a snapshot that is gone, although fewer than `count` scheduled ones came after it.
   std::optional<std::string> FindDeletedAmongNewestScheduled(std::size_t count);
+  // Retention ranks the backups of an undone timeline below those of the one that continues.
+  void NoteUndo() { scheduled_before_undo_ = scheduled_.size(); }
 
   bool writes_origins = true;  // false: the pods get only what an operator of 0.6 tells them
   sim::Disk disk{1};           // of all pods; it has the stores
@@ -97,6 +99,7 @@ class DataModel {
   std::vector<Object> intact_;              // oldest first
   std::map<std::string, WriteId> backups_;  // by location
   std::vector<std::string> scheduled_;      // keys of snapshots, oldest first
+  std::size_t scheduled_before_undo_ = 0;
   bool has_lost_objects_ = false;
   bool store_reachable_ = true;
   std::string key_ = std::string(32, 'a');

@@ -196,11 +196,14 @@ void Drill::CheckNewDatabase() {
   const bool is_restored = served_->restored_hash && !served_->has_served;
   served_->has_served = true;
   served_->is_backed_up = false;
+  // An earlier restore that only the unreadable store knows of may have raised the revision further.
+  if (is_restored && expected.risks.contains("UnreadableStore")) highest_revision_ = 0;
   if (is_restored && first_revision_ <= highest_revision_)
     return Fail(result + " below revision " + std::to_string(highest_revision_) +
                 ", which they have seen");
   highest_revision_ = std::max(highest_revision_, first_revision_);
   if (is_restored || expected.is_undo) before_restore_ = before;
+  if (expected.is_undo) model_.NoteUndo();
   Disturb(scene().clock().Now() + kArchiverStartMax);
   // A recovered timeline whose parent has no segment has points only from its base backup on.
   const auto stored = model_.FindNewestRestorable(last_write_, kFirstStore);
@@ -234,7 +237,8 @@ void Drill::CheckWarning(const Expectation& expected, const std::string& result)
   if (expected.approvals > 0 && std::ranges::none_of(expected.risks, NamesLoss))
     return Fail(result + " instead of " + Describe(expected.at_least) + ", without such a risk");
   if (expected.approvals > 0 && ledger_.HasGivenUpWrites(last_write_) && !has_unseen_copy_ &&
-      !expected.risks.contains("Abandoned") && !expected.risks.contains("Outdated"))
+      !expected.risks.contains("Abandoned") && !expected.risks.contains("Outdated") &&
+      !expected.risks.contains("UnreadableStore"))
     return Fail(result + ", which was given up, without such a risk");
   Log("the newest state was " + Describe(expected.at_least));
   Count(expected.event + ": another state, with a warning");

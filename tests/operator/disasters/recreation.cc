@@ -124,6 +124,7 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   AwaitAllMembers();
   LetStoresCatchUp();
   if (is_over_) return;
+  const bool knows_other_data = WarnsOfOtherData();
   const std::vector<Site::Volume> survivors = ChooseSurvivors(deletion);
   if (deletion.scope == Deletion::Scope::kNamespace) {
     Manifests saved = SaveCredentials();
@@ -152,7 +153,7 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
   ExpectNewest("re-creation");
   // Volumes that lack writes of their stopped source may be those of a trial move.
-  expected_.needs_no_approval = is_complete && rehearsals_ == 0 && !planned_.source_has_more;
+  expected_.needs_no_approval = is_complete && rehearsals_ == 0 && !planned_.source_has_more && !knows_other_data;
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
   Recreate(GitWithSource(kFirstStore));
 }
