@@ -245,6 +245,14 @@ RestoreDecision DecideNext(const RestoreInput& input) {
                            "; create a new EtcdRestore");
   }
   if (restore.status.phase == RestorePhase::kRestoring) {
+    // A cancellation leaves the record of the start. `kubectl replace` drops it with the order, if
+    // neither has been copied to the status yet.
+    const bool is_recorded = std::ranges::count(input.history.started, restore.meta.uid,
+                                                &model::StartedRestore::uid) > 0;
+    if (IsMadeForLoss(restore) && !is_recorded) {
+      return SetPhase(input, RestorePhase::kPending,
+                      DescribeCluster(input) + " was replaced, so the restore starts again");
+    }
     return FailRestore(input, "Withdrawn",
                        "the restore was cancelled before it started; " + DescribeCluster(input) +
                            " keeps its data");

@@ -134,6 +134,12 @@ TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
        restore::RestoreAction::kNone, "is stopping its members"},
       {"withdrawn", [](restore::RestoreInput& i) { i.restore.status.phase = kRestoring; }, kFailed,
        restore::RestoreAction::kNone, "EtcdCluster a keeps its data"},
+      {"the order for a loss was dropped with all annotations",
+       [](restore::RestoreInput& i) {
+         i.restore.status.phase = kRestoring;
+         i.restore.meta.labels["quorate.dev/cluster-uid"] = i.cluster->meta.uid;
+       },
+       kPending, restore::RestoreAction::kNone, "starts again"},
       {"the approval is removed during the safety backup",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kCompleted);
