@@ -228,6 +228,23 @@ ControlLoops::Map ClustersOnNode(kube::Reader& reader) {
   };
 }
 
+void RegisterStrandedPods(ControlLoops& loops, const Controllers& controllers) {
+  kube::Reader& cached = loops.caches();
+  Controller& stranded = loops.AddController("stranded-pod", controllers.stranded_pod);
+  loops.Watch(resources::kPods, OwnSelector(), stranded, [&cached](const Json& pod) {
+    return controllers::backup::IsStrandedPod(cached, pod) ? Itself(pod) : std::vector<ObjectRef>();
+  });
+  loops.Watch(resources::kNodes, "", stranded, [&cached](const Json& node) {
+    std::vector<ObjectRef> refs;
+    const auto pods = cached.ListByField(resources::kPods, "", "/spec/nodeName", kube::Name(node));
+    if (!pods.ok()) return refs;
+    for (const kube::ObjectPtr& pod : *pods) {
+      if (controllers::backup::IsStrandedPod(cached, *pod)) refs.push_back(kube::RefOf(*pod));
+    }
+    return refs;
+  });
+}
+
 void RegisterAccess(ControlLoops& loops, const Controllers& controllers) {
   kube::Reader& cached = loops.caches();
   Controller& authentication = loops.AddController("authentication", controllers.authentication);
@@ -335,6 +352,7 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
   loops.Watch(resources::kEtcdBackupSchedules, "", cluster, ScheduledClusters(cached));
   RegisterAccess(loops, controllers);
   RegisterErrands(loops, controllers);
+  RegisterStrandedPods(loops, controllers);
   RegisterFleets(loops, cluster, controllers);
 }
 

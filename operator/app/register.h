@@ -13,6 +13,7 @@
 #include "operator/controllers/backup/manifests_controller.h"
 #include "operator/controllers/backup/schedule_controller.h"
 #include "operator/controllers/backup/store_controller.h"
+#include "operator/controllers/backup/stranded_pod_controller.h"
 #include "operator/controllers/cluster/cluster_controller.h"
 #include "operator/controllers/fleet/fleet_controller.h"
 #include "operator/controllers/restore/restore_controller.h"
@@ -35,6 +36,7 @@ struct Controllers {
   controllers::fleet::FleetController& fleet;
   controllers::backup::BaseBackupController& base_backup;
   controllers::backup::ManifestsController& manifests;
+  controllers::backup::StrandedPodController& stranded_pod;
 };
 
 void Register(runtime::ControlLoops& loops, const Controllers& controllers);

@@ -89,6 +89,7 @@ struct Wiring::Parts {
   controllers::fleet::FleetController fleet;
   controllers::backup::BaseBackupController base_backup;
   controllers::backup::ManifestsController manifests;
+  controllers::backup::StrandedPodController stranded_pod;
   runtime::Health health;
 };
 
@@ -126,9 +127,11 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
       fleet(context),
       base_backup(context, archive.reports()),
       manifests(context),
+      stranded_pod(context),
       health(metrics) {
-  app::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
-                        auth.authentication, auth.role, auth.user, fleet, base_backup, manifests});
+  app::Register(loops,
+                {cluster, backup, schedule, store, archive, restore, task, auth.authentication,
+                 auth.role, auth.user, fleet, base_backup, manifests, stranded_pod});
   loops.AddChecks(health);
 }
 

@@ -67,6 +67,11 @@ std::string WhyUnreached(const View& view, const MemberView& learner) {
 // Why a learner that is not healthy gets no more time; "": it does.
 std::string WhyTooLate(const View& view, const MemberView& learner) {
   if (view.MovesIn()) return WhyUnreached(view, learner);
+  // Nothing is lost with a learner. A pod that was scheduled to a node that had failed before would
+  // only be followed by another one there.
+  const PodFacts* pod = learner.pod();
+  if (pod != nullptr && pod->node_silent_since && pod->node_silent_since >= pod->created)
+    return "its node " + pod->node + " is unreachable";
   const auto began = BeganAt(learner);
   const auto patience = kPatience + SnapshotTime(view);
   if (!began || view.now() - *began <= patience) return "";

@@ -1,0 +1,153 @@
+// The whole operator when a node stops under a pod that is not a voter's.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "operator/api/names.h"
+#include "tests/operator/app/scene.h"
+
+namespace quorate::op::app {
+namespace {
+
+using kube::Json;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+namespace resources = kube::resources;
+
+class NodeLossTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    scene_.Apply(3);
+    ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+    scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
+  }
+  std::string NodeOf(const std::string& pod) const {
+    return kube::Text(scene_.Get(resources::kPods, pod), "/spec/nodeName");
+  }
+  bool Runs(const std::string& pod) const {
+    const Json object = scene_.Get(resources::kPods, pod);
+    return kube::Text(object, "/status/phase") == "Running" && !kube::IsDeleting(object);
+  }
+  // Returns the archiver's node.
+  std::string StartArchive() {
+    scene_.ChangeSpec([](Json& spec) { spec["archive"]["storeRef"]["name"] = "s"; });
+    EXPECT_TRUE(scene_.Until([&] { return Runs("a-archive"); }));
+    scene_.Pass(60);
+    return NodeOf("a-archive");
+  }
+  // Returns the name of the backup's pod, which never ends on its first node.
+  std::string StartEndlessBackup() {
+    scene_.nodes.run_job = [this, usual = scene_.nodes.run_job](const Json& pod) {
+      if (kube::Label(pod, "quorate.dev/backup") != "b") return usual(pod);
+      if (backup_.empty()) std::tie(backup_, backup_node_) = PlaceOf(pod);
+      return PlaceOf(pod).second == backup_node_ ? std::nullopt : usual(pod);
+    };
+    scene_.Put(resources::kEtcdBackups, "b",
+               {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}});
+    EXPECT_TRUE(scene_.Until([&] { return !backup_.empty(); }));
+    return backup_;
+  }
+  static std::pair<std::string, std::string> PlaceOf(const Json& pod) {
+    return {kube::Name(pod), kube::Text(pod, "/spec/nodeName")};
+  }
+  std::vector<std::string> Warnings(const std::string& reason) const {
+    std::vector<std::string> notes;
+    for (const Json& event : scene_.api.All(resources::kEvents, "default")) {
+      if (event["reason"] == reason && event["type"] == "Warning")
+        notes.push_back(kube::Text(event, "/note"));
+    }
+    return notes;
+  }
+
+  Scene scene_;
+  std::string backup_;
+  std::string backup_node_;
+};
+
+TEST_F(NodeLossTest, TheArchiveContinuesOnAnotherNodeAndAShortOutageReplacesNoMember) {
+  const std::string node = StartArchive();
+  const auto members = scene_.Ids();
+  scene_.nodes.StopNode(node);
+  ASSERT_TRUE(scene_.Until([&] { return Runs("a-archive") && NodeOf("a-archive") != node; }, 10));
+  scene_.Pass(60);
+  EXPECT_THAT(Warnings("NodeLost"), ElementsAre(HasSubstr(node)));
+  const std::string successor = kube::Uid(scene_.Get(resources::kPods, "a-archive"));
+  scene_.nodes.StartNode(node);
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  EXPECT_EQ(scene_.Ids(), members);
+  EXPECT_EQ(kube::Uid(scene_.Get(resources::kPods, "a-archive")), successor);
+}
+
+TEST_F(NodeLossTest, AnArchiverThatWasEvictedWhileTheOperatorWasDownIsReplaced) {
+  const std::string node = StartArchive();
+  scene_.StopOperator();
+  scene_.nodes.StopNode(node);
+  scene_.api.Delete(resources::kPods, {"default", "a-archive"});
+  scene_.nodes.Tick();
+  ASSERT_TRUE(kube::IsDeleting(scene_.Get(resources::kPods, "a-archive")));
+  scene_.StartOperator();
+  EXPECT_TRUE(scene_.Until([&] { return Runs("a-archive") && NodeOf("a-archive") != node; }, 10));
+}
+
+TEST_F(NodeLossTest, TheFailureOfAnotherNodeLeavesTheArchiverAlone) {
+  const std::string node = StartArchive();
+  const std::string archiver = kube::Uid(scene_.Get(resources::kPods, "a-archive"));
+  scene_.nodes.StopNode(node == "node-1" ? "node-2" : "node-1");
+  scene_.Pass(120);
+  EXPECT_EQ(kube::Uid(scene_.Get(resources::kPods, "a-archive")), archiver);
+  EXPECT_THAT(Warnings("NodeLost"), IsEmpty());
+}
+
+TEST_F(NodeLossTest, ABackupCompletesOnAnotherNode) {
+  scene_.nodes.StopNode(NodeOf(StartEndlessBackup()));
+  EXPECT_TRUE(scene_.Until(
+      [&] {
+        return kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/phase") == "Completed";
+      },
+      60));
+}
+
+TEST_F(NodeLossTest, APodThatWritesKeysStaysUntilItsDeadline) {
+  scene_.Put(resources::kEtcdRestores, "r", {{"clusterRef", {{"name", "none"}}}, {"undo", true}});
+  const Json owner = scene_.Get(resources::kEtcdRestores, "r");
+  Json pod = kube::MakeObject(resources::kPods, {"default", "keys"});
+  pod["metadata"]["labels"] = {{"app.kubernetes.io/managed-by", api::kManagedBy},
+                               {"app.kubernetes.io/component", "backup"},
+                               {"quorate.dev/names-keys", "true"}};
+  pod["metadata"]["ownerReferences"] = {kube::OwnerReference(resources::kEtcdRestores, owner)};
+  pod["spec"] = {{"activeDeadlineSeconds", 600}, {"containers", {{{"name", "archive"}}}}};
+  scene_.api.Put(resources::kPods, pod);
+  ASSERT_TRUE(scene_.Until([&] { return Runs("keys"); }));
+  scene_.nodes.StopNode(NodeOf("keys"));
+  scene_.Pass(600);
+  EXPECT_TRUE(Runs("keys"));
+  EXPECT_TRUE(scene_.Until([&] { return scene_.Get(resources::kPods, "keys").is_null(); }, 180));
+}
+
+TEST_F(NodeLossTest, ALearnerIsReplacedAtOnce) {
+  const std::vector<std::string> before = scene_.Names(resources::kEtcdMembers);
+  scene_.Apply(4);
+  std::string node;
+  ASSERT_TRUE(scene_.Until([&] {
+    for (const std::string& member : scene_.Names(resources::kEtcdMembers)) {
+      if (std::ranges::count(before, member) == 0) node = NodeOf(member);
+    }
+    return !node.empty();
+  }));
+  scene_.nodes.StopNode(node);
+  EXPECT_TRUE(scene_.Until([&] { return scene_.Condition("Ready") == "True"; }, 120))
+      << scene_.Diagnostics();
+  EXPECT_EQ(kube::Number(scene_.Cluster(), "/status/voters"), 4);
+  EXPECT_EQ(scene_.Violations(), "");
+}
+
+TEST_F(NodeLossTest, ADeletionNamesTheNodeThatItWaitsFor) {
+  const std::string node = NodeOf(scene_.Names(resources::kEtcdMembers).front());
+  scene_.nodes.StopNode(node);
+  scene_.api.Delete(resources::kEtcdClusters, Scene::kRef);
+  scene_.Pass(120);
+  EXPECT_THAT(kube::Text(scene_.Cluster(), "/status/message"), HasSubstr("delete node " + node));
+}
+
+}  // namespace
+}  // namespace quorate::op::app
