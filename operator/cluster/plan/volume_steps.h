@@ -36,7 +36,8 @@ struct RetainVolume {
   static constexpr std::string_view kName = "RetainVolume";
   std::string volume;
   std::string uid;
-  std::string kept_for = {};  // UID of the EtcdRestore that its cluster gave way to; "": none
+  std::string kept_for = {};      // UID of the EtcdRestore that its cluster gave way to; "": none
+  bool overrides_policy = false;  // storage.reclaim asks for its deletion
 };
 // Takes over a volume that an earlier cluster of this name has left, or that was kept after a
 // return.

@@ -49,6 +49,12 @@ bool IsStepRefusal(const Error& error) {
          IsNamespaceEnding(error);
 }
 
+EventType EventTypeOf(const plan::Step& step) {
+  const auto* retained = std::get_if<plan::RetainVolume>(&step);
+  return retained != nullptr && retained->overrides_policy ? EventType::kWarning
+                                                           : EventType::kNormal;
+}
+
 // The task that is restarting or replacing members of the cluster; nullopt: none is.
 std::optional<api::EtcdTask> FindMemberTask(kube::Reader& cached, const api::EtcdCluster& cluster) {
   const auto is_running = [](const Json& task) {
@@ -246,7 +252,7 @@ Status ClusterController::TakeStep(Pass& pass) {
                                {"step", plan::Describe(step)},
                                {"rule", pass.plan.rule},
                                {"reason", pass.plan.reason}});
-      context_.events.Record(object, EventType::kNormal, name, name,
+      context_.events.Record(object, EventTypeOf(step), name, name,
                              plan::DescribeAction(step) + ": " + pass.plan.reason);
       return {};
     }

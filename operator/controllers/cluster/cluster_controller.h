@@ -51,8 +51,8 @@ class ClusterController : public runtime::Reconciler {
     bool from_cache = true;  // `cluster` may be older than the last status that was written
   };
 
-  // Reads from the cache, unless a live read has shown that the cache is behind. The observers start
-  // and delete pods, and would otherwise undo what they did for the newer object.
+  // Reads from the cache, unless a live read has shown that the cache is behind. The observers
+  // start and delete pods, and would otherwise undo what they did for the newer object.
   Result<kube::Json> ReadCluster(const kube::ObjectRef& ref);
   // What is requested. An error tells why that cannot be kept.
   Result<Pass> Begin(api::EtcdCluster cluster);

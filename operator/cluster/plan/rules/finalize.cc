@@ -11,6 +11,7 @@
 #include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/planned_stop.h"
+#include "operator/cluster/plan/rules/recovery.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -41,6 +42,14 @@ bool LacksFinalBackup(const View& view, const VolumeFacts& volume) {
          !IsHandedOver(view) && !volume.cluster_id.empty();
 }
 
+// Only a stored closing shows that the archive has every write.
+bool MayBeMissingFromArchive(const View& view, const VolumeFacts& volume) {
+  if (!view.spec().archive || view.spec().deletion.backup_store_ref || volume.cluster_id.empty())
+    return false;
+  const std::optional<model::Closing>& closing = ClosingOf(view);
+  return !closing || (closing->stored != true && closing->backup.empty());
+}
+
 Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
   if (volume.terminating || volume.retained) return std::nullopt;
   if (volume.never_bound) {
@@ -53,14 +62,20 @@ Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
         "the re-created EtcdCluster is being deleted before it has adopted this PVC");
   }
   const bool retains = view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain;
+  // A restore may not have marked all the PVCs that it replaced.
+  const model::LastRestore& last = view.desired().history.last_restore;
+  const RetainVolume retain{volume.name, volume.uid,
+                            IsPast(last, volume.cluster_id) ? last.restore : "", !retains};
   if (retains || LacksFinalBackup(view, volume)) {
-    // A restore may not have marked all the PVCs that it replaced.
-    const model::LastRestore& last = view.desired().history.last_restore;
-    const std::string kept_for = IsPast(last, volume.cluster_id) ? last.restore : "";
     return kFinalize.Act(
-        RetainVolume{volume.name, volume.uid, kept_for}, volume.member,
+        retain, volume.member,
         retains ? "the cluster is being deleted, and storage.reclaim.onDelete is Retain"
                 : "the cluster is being deleted, and no final backup has this data");
+  }
+  if (MayBeMissingFromArchive(view, volume)) {
+    return kFinalize.Act(retain, volume.member,
+                         "the archive may lack the last writes, and there is no final backup; "
+                         "delete the PVC if you do not need them");
   }
   return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
                        "the cluster is being deleted, and storage.reclaim.onDelete is Delete");
@@ -95,7 +110,7 @@ Verdict Finalize(const View& view) {
   if (Verdict offer = AwaitStores(view, kFinalize, why)) return offer;
   if (const PodFacts* pod = AnyPod(view)) {
     return kFinalize.Wait(pod->name, "the cluster is being deleted; its pods are stopped first",
-                          "pod " + pod->name + " to terminate");
+                          PodDeletionWait(*pod));
   }
   if (Verdict volumes = DisposeOfVolumes(view)) return volumes;
   for (const MemberView& member : view.members()) {
