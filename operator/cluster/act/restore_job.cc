@@ -162,6 +162,11 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
   const bool is_untested = !IsInPlace(desired) && !source.is_store_reached;
   AddSettingsOfMember(member, is_untested && !pod["spec"].contains("serviceAccountName"), pod);
   Json& spec = pod["spec"];
+  // It needs the room that the member has left on its node.
+  for (const char* field : {"priorityClassName", "priority", "preemptionPolicy"}) {
+    spec.erase(field);
+    if (member["spec"].contains(field)) spec[field] = member["spec"][field];
+  }
   spec["restartPolicy"] = "OnFailure";
   spec.erase("activeDeadlineSeconds");  // it may wait for a handover
   spec["volumes"].push_back(

@@ -1,5 +1,7 @@
 #include "operator/cluster/act/store_pod.h"
 
+#include <algorithm>
+
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
 #include "operator/api/json.h"
@@ -111,12 +113,22 @@ Json RootPasswordVariable(const std::string& secret) {
   return {{"name", contract::kRootPasswordVariable}, {"valueFrom", {{"secretKeyRef", key}}}};
 }
 
+// An NFS export may admit only a group that the store's spec.pod names.
+void AddGroups(const Json& groups, Json& security_context) {
+  for (const Json& group : groups) {
+    Json& all = security_context["supplementalGroups"];
+    if (std::ranges::find(all, group) == all.end()) all.push_back(group);
+  }
+}
+
 void KeepPlacement(const Json& placement, Json& pod_spec) {
+  const Json groups = pod_spec.value("/securityContext/supplementalGroups"_json_pointer, Json());
   for (const char* field : {"nodeName", "nodeSelector", "affinity", "tolerations", "schedulerName",
                             "runtimeClassName", "topologySpreadConstraints", "securityContext"}) {
     pod_spec.erase(field);
     if (placement.contains(field)) pod_spec[field] = placement[field];
   }
+  AddGroups(groups, pod_spec["securityContext"]);
   pod_spec["containers"][0]["securityContext"] = RestrictedContainer();
 }
 

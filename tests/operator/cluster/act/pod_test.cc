@@ -196,6 +196,19 @@ TEST_F(RestorePodTest, ReachesTheStoreAsItsTestDidAndRunsWhereTheMemberWill) {
   EXPECT_EQ(kube::Label(restore, "team"), "");
 }
 
+TEST_F(RestorePodTest, HasTheMembersPriority) {
+  store_.spec.pod.spec.json = R"({"priorityClassName": "batch"})";
+  EXPECT_FALSE(RestorePod()["spec"].contains("priorityClassName"));
+  desired_.cluster.spec.scheduling.priority_class_name = "high";
+  EXPECT_EQ(RestorePod()["spec"]["priorityClassName"], "high");
+}
+
+TEST_F(RestorePodTest, HasTheGroupsOfBothTheMemberAndTheStore) {
+  desired_.cluster.spec.pod.spec.json = R"({"securityContext": {"supplementalGroups": [1, 2]}})";
+  store_.spec.pod.spec.json = R"({"securityContext": {"supplementalGroups": [2, 3]}})";
+  EXPECT_EQ(RestorePod()["spec"]["securityContext"]["supplementalGroups"], Json({1, 2, 3}));
+}
+
 TEST_F(RestorePodTest, HasTheMembersSettingsUntilAStoreWithoutItsOwnIsKnownToWork) {
   EXPECT_EQ(RestorePod()["spec"]["serviceAccountName"], "orders-db");
   EXPECT_EQ(RestorePod()["spec"]["initContainers"].size(), 2u);
