@@ -8,6 +8,13 @@ tests:
     input_series:
       - {series: 'quorate_operator_build_info', values: 1+0x60}
       - {series: 'quorate_operator_cluster_condition{name="lost", condition="QuorumLost"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="lost", condition="Stalled"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="stalled", condition="Stalled"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="stalled", condition="QuorumLost"}', values: 0+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="approved", condition="Stalled"}', values: 0+0x12 1+0x8 0+0x40}
+      - {series: 'quorate_operator_cluster_condition{name="window", condition="UpdateWaits"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="older", condition="OtherDataExists"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="empty", condition="EarlierClusterFound"}', values: 1+0x60}
       - {series: 'quorate_operator_cluster_condition{name="unreachable", condition="QuorumLost"}', values: -1+0x60}
       - {series: 'quorate_operator_cluster_condition{name="blip", condition="QuorumLost"}', values: 0+0x18 1 0+0x40}
       - {series: 'quorate_operator_cluster_condition{name="failing", condition="BackupHealthy"}', values: 0+0x60}
@@ -23,6 +30,9 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateQuorumLost", name="lost"}', value: 1}
           - {labels: '{alertname="QuorateClusterUnreachable", name="unreachable"}', value: 1}
+          - {labels: '{alertname="QuorateClusterStalled", name="stalled"}', value: 1}
+          - {labels: '{alertname="QuorateOtherDataExists", name="older"}', value: 1}
+          - {labels: '{alertname="QuorateOtherDataExists", name="empty"}', value: 1}
           - {labels: '{alertname="QuorateBackupFailed", name="failing"}', value: 1}
           - {labels: '{alertname="QuorateCertificatesNeedAttention", name="expiring"}', value: 1}
   - name: ages of backups, counted from the time 0 of the test

@@ -28,6 +28,27 @@ spec:
         runbook_url: {{ printf "%s/troubleshoot/quorum-loss.md" $docs | quote }}
         summary: 'the operator cannot connect to EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}}'
         description: Connections fail, so the operator cannot repair the cluster. kubectl describe shows the cause.
+    - alert: QuorateClusterStalled
+      # A lost quorum has its own alert.
+      expr: >-
+        max by (namespace, name) (quorate_operator_cluster_condition{condition="Stalled"}) == 1
+        unless on (namespace, name) quorate_operator_cluster_condition{condition="QuorumLost"} == 1
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/index.md" $docs | quote }}
+        summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is waiting for you'
+        description: The operator cannot continue until you act. The cluster's Stalled condition says what to do.
+    - alert: QuorateOtherDataExists
+      expr: >-
+        max by (namespace, name)
+        (quorate_operator_cluster_condition{condition=~"OtherDataExists|EarlierClusterFound"}) == 1
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/deleted-cluster.md#if-other-data-exists" $docs | quote }}
+        summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} may be serving older data'
+        description: A backup store or PVC has writes that the cluster lacks. Restore that data, or give it up.
     - alert: QuorateBackupFailed
       expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="BackupHealthy"}) == 0
       for: 5m
