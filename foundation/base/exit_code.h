@@ -20,6 +20,7 @@ enum class ExitCode : std::int32_t {
   kBadConfiguration = 14,
   kBootstrapForbidden = 15,
   kDataRolledBack = 16,
+  kEmptyWithoutPeers = 17,
 };
 
 }  // namespace quorate

@@ -191,7 +191,7 @@ std::variant<Formation, guard::ExitReason> Join(const config::Options& options,
   }
   if (running) return JoinCluster(options, local, *running, look_up);
   return guard::ExitReason{
-      ExitCode::kStartFailed,
+      options.forbid_bootstrap ? ExitCode::kEmptyWithoutPeers : ExitCode::kStartFailed,
       "cannot fetch cluster info from peer urls: could not retrieve cluster information "
       "from the given URLs (" +
           last_error + ")"};

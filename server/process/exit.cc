@@ -46,6 +46,8 @@ std::string_view ToString(ExitCode code) {
       return "bootstrap forbidden";
     case ExitCode::kDataRolledBack:
       return "went back in time";
+    case ExitCode::kEmptyWithoutPeers:
+      return "empty and no peer responds";
   }
   return "unknown";
 }

@@ -234,7 +234,8 @@ std::optional<EtcdWorld::Exit> EtcdWorld::StartFresh(const Launch& launch,
   for (const auto& cluster : clusters_) {
     for (auto& [id, member] : cluster->members) {
       if (member.peer_url != launch.peer_url) continue;
-      if (!HasQuorum(*cluster)) return Exit{1, "could not get cluster response from given urls"};
+      if (!HasQuorum(*cluster))
+        return Exit{processes_.empty() ? 17 : 1, "could not get cluster response from given urls"};
       if (!member.name.empty()) {
         Violate("member " + launch.name + " was started on an empty volume under its old identity");
       }

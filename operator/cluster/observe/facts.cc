@@ -6,6 +6,7 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
+#include "foundation/base/exit_code.h"
 #include "foundation/base/json_text.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
@@ -98,6 +99,14 @@ std::optional<plan::Exit> LastExit(const Json& status) {
                       kube::Text(*terminated, "/reason") == "OOMKilled"};
   }
   return std::nullopt;
+}
+
+// A new member that reaches its peers only at its second start is not empty any more.
+bool HasJoinedSinceExit(const Json& status, const plan::PodFacts& pod) {
+  const Json* exit = kube::Find(status, "/lastState/terminated");
+  return exit != nullptr && kube::Find(status, "/state/terminated") == nullptr &&
+         kube::Number(*exit, "/exitCode") == static_cast<int>(ExitCode::kEmptyWithoutPeers) &&
+         pod.ready_changed > api::ParseTime(kube::Text(*exit, "/finishedAt"));
 }
 
 // The container that checks a member's data before etcd starts speaks for the member (act
@@ -278,7 +287,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   }
   if (const Json* status = ServerStatus(pod)) {
     facts.restarts = static_cast<std::int32_t>(kube::Number(*status, "/restartCount"));
-    facts.last_exit = LastExit(*status);
+    if (!HasJoinedSinceExit(*status, facts)) facts.last_exit = LastExit(*status);
     facts.pull.digest = RegistryDigest(facts.image, kube::Text(*status, "/imageID"));
   }
   if (start == "restore") ReadRestore(pod, facts);

@@ -33,6 +33,8 @@ std::string_view MeaningOf(std::int32_t code) {
       return "its configuration is invalid";
     case ExitCode::kBootstrapForbidden:
       return "its data directory is empty";
+    case ExitCode::kEmptyWithoutPeers:
+      return "its data directory is empty, and it reaches no other member";
     case ExitCode::kDataRolledBack:
       return "its data is older than what it had acknowledged, or contradicts the leader's";
     case ExitCode::kOk:
@@ -109,12 +111,21 @@ bool MeansDataIsUnusable(std::int32_t code) {
          exit == ExitCode::kDataRolledBack;
 }
 
+// A learner starts empty. While a cluster moves in, the members of its source have the data.
+bool HasEmptiedVolume(const View& view, const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  return pod != nullptr && pod->last_exit && !pod->ready && !pod->node_silent_since &&
+         static_cast<ExitCode>(pod->last_exit->code) == ExitCode::kEmptyWithoutPeers &&
+         member.server() == nullptr && view.IsVoter(member) && !view.MovesIn();
+}
+
 Evidence FindEvidence(const View& view, const MemberView& member) {
   if (member.slot == nullptr || member.leaving || member.healthy) return {};
   if (!member.joined) return EvidenceBeforeJoining(member);
   if (std::string lost = VolumeEvidence(*member.slot); !lost.empty()) {
     return {Cause::kDataGone, std::move(lost)};
   }
+  if (HasEmptiedVolume(view, member)) return {Cause::kDataGone, "its volume is empty"};
   // An EtcdMember that is created again finds the PVC with its name, however old that is.
   if (member.volume()->retained && !member.volume()->last_member &&
       (member.missing() || IsResuming(view))) {
@@ -270,8 +281,8 @@ std::string Symptom(const MemberView& member) {
   if (volume->lost) return "the PersistentVolume of its PVC is lost";
   if (member.rejection) return "Kubernetes rejects its pod: " + member.rejection->why;
   if (pod == nullptr) return "it has no pod";
-  if (pod->terminating) return "its pod is terminating";
   if (pod->node_silent_since) return "its node " + pod->node + " is unreachable";
+  if (pod->terminating) return "its pod is terminating";
   if (pod->node.empty()) {
     if (volume->no_usable_node) return "no ready node can attach its volume";
     if (!volume->problem.empty()) return volume->problem;  // the cause of the pod's problem

@@ -187,6 +187,7 @@ TEST(FormationTest, AnOperatedMemberAsksAgainWhileNobodyAnswers) {
   ASSERT_TRUE(std::holds_alternative<boot::Formation>(formed));
   EXPECT_EQ(std::get<boot::Formation>(formed).self, MemberId{5});
   EXPECT_THAT(MustEnd(options, Nobody).message, testing::HasSubstr("connection refused"));
+  EXPECT_EQ(MustEnd(options, Nobody).code, ExitCode::kEmptyWithoutPeers);
 }
 
 TEST(FormationTest, JoiningFailsInEtcdsWords) {

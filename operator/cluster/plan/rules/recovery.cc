@@ -20,11 +20,10 @@ void Append(std::string& list, const char* separator, const std::string& word) {
 
 // Whether the server has failed permanently, although Kubernetes still reports its pod as running.
 bool HasUnusableData(const PodFacts& pod) {
-  return !pod.ready && pod.last_exit &&
-         pod.last_exit->code == static_cast<std::int32_t>(ExitCode::kDataUnusable);
+  return !pod.ready && pod.last_exit && MeansDataIsUnusable(pod.last_exit->code);
 }
 
-bool IsLost(const MemberView& member, Cause cause) {
+bool IsLost(const View& view, const MemberView& member, Cause cause) {
   const PodFacts* pod = member.pod();
   switch (cause) {
     case Cause::kDataGone:
@@ -34,7 +33,8 @@ bool IsLost(const MemberView& member, Cause cause) {
           (member.volume() == nullptr || !member.volume()->terminating))
         return true;
       return pod == nullptr || pod->node.empty() || pod->phase == PodPhase::kFailed ||
-             pod->phase == PodPhase::kSucceeded || HasUnusableData(*pod);
+             pod->phase == PodPhase::kSucceeded || HasUnusableData(*pod) ||
+             HasEmptiedVolume(view, member);
     case Cause::kNodeGone:
     case Cause::kWrongData:
     case Cause::kDataUnusable:
@@ -95,7 +95,7 @@ bool IsLeftBehind(const MemberView& member) {
 }
 
 bool HasLostItsData(const View& view, const MemberView& member) {
-  return IsLost(member, FindEvidence(view, member).cause);
+  return IsLost(view, member, FindEvidence(view, member).cause);
 }
 
 bool IsSourceGone(const View& view) {
@@ -125,7 +125,7 @@ QuorumAssessment AssessQuorum(const View& view) {
     const std::string symptom = cause == Cause::kNodeGone ? evidence : Symptom(member);
     Append(assessment.missing, "; ",
            member.name + ": " + (symptom.empty() ? "it is not responding" : symptom));
-    const bool lost = left_behind || IsLost(member, cause);
+    const bool lost = left_behind || IsLost(view, member, cause);
     if (lost) ++assessment.lost;
     if (cause == Cause::kNodeGone) Append(assessment.machines, ", ", member.name);
     Append(lost ? assessment.failed : assessment.undecided, ", ", member.name);
