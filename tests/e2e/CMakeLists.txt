@@ -118,6 +118,7 @@ quorate_e2e_test(restore_timings 360 SLOW ALONE)
 quorate_e2e_test(move_timings 180 SLOW ALONE)
 quorate_e2e_test(large_restore 300 SLOW ALONE)
 quorate_e2e_test(nodes 180 SLOW ALONE)
+quorate_e2e_test(archive_node 240 SLOW ALONE)
 quorate_e2e_test(helm_verbs_long 900 SLOW CASE helm_verbs)
 set_property(TEST e2e.helm_verbs_long APPEND PROPERTY ENVIRONMENT QUORATE_STEPS=60)
 

@@ -67,6 +67,14 @@ WriteId DataModel::FindRetentionStart(std::size_t count) const {
   return backups_.at(key.substr(0, key.rfind('/')));
 }
 
+bool DataModel::IsExpiring(WriteId state, std::size_t count) const {
+  const auto older =
+      std::span(scheduled_).first(scheduled_.size() - std::min(count, scheduled_.size()));
+  return std::ranges::any_of(older, [&](const std::string& key) {
+    return backups_.at(key.substr(0, key.rfind('/'))) == state;
+  });
+}
+
 std::optional<WriteId> DataModel::StateOfBackup(const std::string& location) const {
   const auto found = backups_.find(location);
   return found == backups_.end() ? std::nullopt : std::optional(found->second);

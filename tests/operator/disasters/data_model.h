@@ -67,6 +67,8 @@ class DataModel {
   bool IsArchived(WriteId write) const { return HasRevision(write, 0); }
   // The oldest of the last `count` scheduled backups, if there were more; otherwise 0.
   WriteId FindRetentionStart(std::size_t count) const;
+  // Whether a scheduled backup has this state, and at least `count` came after it.
+  bool IsExpiring(WriteId state, std::size_t count) const;
 
   std::optional<WriteId> StateOfBackup(const std::string& location) const;
   // The key of a snapshot that is gone, although fewer than `count` scheduled ones came after it.

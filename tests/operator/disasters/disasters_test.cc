@@ -88,6 +88,15 @@ TEST(DisastersTest, TheStoreHasNewTimelinesBeforeTheirBaseBackups) {
                          "re-creation: newest, from the store"});
 }
 
+TEST(DisastersTest, EmptiedVolumesAreLostVolumes) {
+  for (const int replicas : {1, 3}) {
+    Drill drill(1, {.replicas = replicas});
+    drill.Work(25);
+    drill.EmptyAllVolumes();
+    ExpectOutcomes(drill, {"total loss: newest, from the store"});
+  }
+}
+
 TEST(RecreationTest, CurrentVolumesResumeWithoutTheStore) {
   Drill drill(1, {.replicas = 1});
   drill.DeleteAndApply({.outage_seconds = 100'000});

@@ -142,6 +142,8 @@ void Drill::RestoreEarlierWrite() {
   if (target == acknowledged_.end() || !model_.HasRevision(target->write, target->revision)) return;
   // Its backup may be of the other timeline.
   if (!options_.archives && ledger_.IsFork(target->revision, target->write)) return;
+  // Retention may delete it before the restore has found it.
+  if (!options_.archives && model_.IsExpiring(target->write, kKeptBackups - 1)) return;
   expected_ = {.event = "restore", .exactly = write};
   // The first backup is later than its last write.
   const WriteId parent = model_.ParentOf(target->write);
@@ -227,6 +229,15 @@ void Drill::LoseAllVolumes() {
   for (const Site::Volume& volume : CurrentVolumes())
     scene().nodes.LoseVolume(kube::RefOf(volume.claim));
   if (random_.Chance(400)) site_->pods.KillArchiver();
+  can_undo_ = false;
+  ExpectNewest("total loss");
+  AwaitService();
+}
+
+void Drill::EmptyAllVolumes() {
+  for (const Site::Volume& volume : CurrentVolumes()) site_->servers.EraseVolume(volume.id);
+  for (const Json& pod : scene().api.All(resources::kPods, site_->ns()))
+    site_->servers.Stop(kube::Uid(pod));
   can_undo_ = false;
   ExpectNewest("total loss");
   AwaitService();

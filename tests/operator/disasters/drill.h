@@ -86,6 +86,7 @@ class Drill {
   void UndoRestore();
   void LoseQuorum(std::uint64_t survivor_lag);
   void LoseAllVolumes();
+  void EmptyAllVolumes();  // their PVCs stay bound, as after the nodes were installed again
   void DeleteAndApply(const Deletion& deletion);
   void DeleteProtectedRelease();  // only the deletion of the EtcdCluster is refused
   void RecreateFromStore();       // from Git, in an empty Kubernetes
@@ -102,6 +103,8 @@ class Drill {
 
   void HibernateAndWake(const PlannedStop& stop);  // it wakes without the store
   void DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_seconds);  // and its PVCs
+  // With onDelete: Delete and no final backup.
+  void DeleteWithArchive(std::uint64_t outage_seconds);
   // The namespace comes back with one current volume, and earlier copies of the others.
   void RestoreVolumeCopies(bool first_is_closed);
 
@@ -263,7 +266,7 @@ class Drill {
   std::set<std::string> failed_restores_;  // UIDs
   std::shared_ptr<Database> served_;
   std::int64_t first_revision_ = 0;  // at which clients found served_
-  WriteId first_state_ = 0;          // likewise
+  WriteId first_own_state_ = 0;  // earlier ones may be stored only under the parent of its timeline
   std::int64_t highest_revision_ = 0;
   WriteId last_write_ = 0;
   std::optional<WriteId> before_restore_;

@@ -185,7 +185,6 @@ void Drill::CheckNewDatabase() {
   first_revision_ = served_->history.revision();
   const KeyValues state = served_->State();
   const WriteId before = std::exchange(last_write_, LastWriteIn(state));
-  first_state_ = last_write_;
   ledger_.NoteState(site_->Timeline(), first_revision_, last_write_);
   const std::string result =
       "after the " + expected.event + ", clients get " + Describe(last_write_);
@@ -194,9 +193,11 @@ void Drill::CheckNewDatabase() {
   if (state != model_.StateAfter(last_write_)) return Fail(result + " with wrong keys or values");
 
   const bool is_restored = served_->restored_hash && !served_->has_served;
+  first_own_state_ = is_restored ? last_write_ : last_write_ + 1;
   served_->has_served = true;
   served_->is_backed_up = false;
-  // An earlier restore that only the unreadable store knows of may have raised the revision further.
+  // An earlier restore that only the unreadable store knows of may have raised the revision
+  // further.
   if (is_restored && expected.risks.contains("UnreadableStore")) highest_revision_ = 0;
   if (is_restored && first_revision_ <= highest_revision_)
     return Fail(result + " below revision " + std::to_string(highest_revision_) +

@@ -1,4 +1,5 @@
 // The events of a Drill in which a busy cluster is stopped on purpose, and comes back in its place.
+#include <algorithm>
 #include <utility>
 
 #include "tests/operator/disasters/drill.h"
@@ -90,6 +91,25 @@ void Drill::DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_se
   const bool has_older_volumes = !site_->Volumes().empty();
   site_->Apply(GitWithSource(kFirstStore).front());
   EndPlannedEvent("deletion", has_older_volumes || options_.has_mishaps || rehearsals_ > 0);
+}
+
+void Drill::DeleteWithArchive(std::uint64_t outage_seconds) {
+  BeginPlannedEvent("deletion");
+  if (outage_seconds > 0) DisconnectStore(outage_seconds);
+  scene().ChangeSpec([](Json& live) { live["storage"]["reclaim"]["onDelete"] = "Delete"; });
+  Work(5);
+  site_->Delete(git_.front());
+  AwaitStop([&] { return !site_->Exists(git_.front()); });
+  Work(3 + outage_seconds);
+  const bool has_volumes = !site_->Volumes().empty();
+  const bool is_warned =
+      std::ranges::any_of(scene().api.All(resources::kEvents, site_->ns()), [](const Json& event) {
+        return event["reason"] == "RetainVolume" && event["type"] == "Warning";
+      });
+  if (has_volumes != is_warned) return Fail("the events do not say whether PVCs were retained");
+  if (!has_volumes) passwords_.clear();  // their Secrets are deleted with the data
+  site_->Apply(GitWithSource(kFirstStore).front());
+  EndPlannedEvent("deletion");
 }
 
 void Drill::RestoreVolumeCopies(bool first_is_closed) {

@@ -20,6 +20,15 @@ TEST(PlannedStopTest, TheFinalBackupOfADeletionHasEveryWrite) {
   ExpectOutcomes(drill, {"deletion: newest, from the store"});
 }
 
+TEST(PlannedStopTest, ADeletionKeepsTheVolumesOnlyIfTheArchiveLacksWrites) {
+  Drill cut_off(1, {.authenticates = true});
+  cut_off.DeleteWithArchive(200);
+  ExpectOutcomes(cut_off, {"deletion: resumed"});
+  Drill archived(1, {.authenticates = true});
+  archived.DeleteWithArchive(0);
+  ExpectOutcomes(archived, {"deletion: newest, from the store"});
+}
+
 TEST(PlannedStopTest, TheCheckFailsIfMembersDoNotClose) {
   Drill drill(1, {.archives = false, .version = "0.5.0"});
   drill.DeleteWithFinalBackup(false, 0);

@@ -153,7 +153,8 @@ void Drill::DeleteAndApply(const Deletion& deletion) {
   if (current.size() == 1 && !is_complete) MakeLag(current.front(), deletion.survivor_lag);
   ExpectNewest("re-creation");
   // Volumes that lack writes of their stopped source may be those of a trial move.
-  expected_.needs_no_approval = is_complete && rehearsals_ == 0 && !planned_.source_has_more && !knows_other_data;
+  expected_.needs_no_approval =
+      is_complete && rehearsals_ == 0 && !planned_.source_has_more && !knows_other_data;
   if (deletion.outage_seconds > 0) DisconnectStore(deletion.outage_seconds);
   Recreate(GitWithSource(kFirstStore));
 }
@@ -275,7 +276,7 @@ void Drill::Rebuild() {
   if (answer.contains("obstacle") || items == nullptr) {
     // The plugin refuses, and the user falls back on Git.
     // The store may have the record of a recovery before it owes the recovered state.
-    if (!model_.has_lost_objects() && rehearsals_ == 0 && expected_.at_least >= first_state_)
+    if (!model_.has_lost_objects() && rehearsals_ == 0 && expected_.at_least >= first_own_state_)
       return Fail("the cluster cannot be rebuilt from an intact store");
     expected_.event = "refused rebuild";
     return Recreate(GitWithSource(kFirstStore));
