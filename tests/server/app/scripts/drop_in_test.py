@@ -159,11 +159,18 @@ class ClusterTest(MembersTest):
         self.assertEqual(self.metric("etcd_debugging_mvcc_db_compaction_keys_total"), 19)
         self.assertEqual(self.metric("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count"), 1)
         self.assertGreater(self.metric('etcd_server_apply_duration_seconds_count{op="Put",success="true",version="v3"}'), 40)
+        # A leader keeps the entries that member 3 lacks until a flush in the background has ended.
+        eventually(lambda: self.ctl("put", "k", "v") and all(
+            self.log(name).count("compacted Raft logs") >= 3 for name in ("m1", "m2")))
         for number in 1, 2:
             self.members[number].terminate()
             self.members[number].wait()
-        self.start(*flags, size=3)
-        eventually(lambda: self.metric("etcd_snap_db_save_total_duration_seconds_count", member=3) == 1)
+            self.start_member(number, 3, *flags)
+        eventually(lambda: self.run_ctl("put", "k", "v").returncode == 0)
+        self.start_member(3, 3, *flags)
+        self.await_member(3)
+        # Each new leader may send one.
+        eventually(lambda: self.metric("etcd_snap_db_save_total_duration_seconds_count", member=3))
         self.assertRegex(http("/metrics", member=3)[1], r'etcd_network_snapshot_receive_success\{From="\w+"\} 1')
 
     def test_the_gateway_spreads_connections_and_skips_a_dead_member(self):
