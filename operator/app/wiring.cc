@@ -59,6 +59,13 @@ struct AuthControllers {
   controllers::auth::UserController user;
 };
 
+// Those that work for backups, and have no custom resource of their own.
+struct BackupUpkeepControllers {
+  controllers::backup::BaseBackupController base_backup;
+  controllers::backup::ManifestsController manifests;
+  controllers::backup::StrandedPodController stranded_pod;
+};
+
 // In the order of construction: each part borrows from those above it.
 struct Wiring::Parts {
   Parts(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& wiring);
@@ -87,9 +94,7 @@ struct Wiring::Parts {
   controllers::task::TaskController task;
   AuthControllers auth;
   controllers::fleet::FleetController fleet;
-  controllers::backup::BaseBackupController base_backup;
-  controllers::backup::ManifestsController manifests;
-  controllers::backup::StrandedPodController stranded_pod;
+  BackupUpkeepControllers upkeep;
   runtime::Health health;
 };
 
@@ -125,13 +130,11 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
            .role{context, members},
            .user{context, members, random}},
       fleet(context),
-      base_backup(context, archive.reports()),
-      manifests(context),
-      stranded_pod(context),
+      upkeep{.base_backup{context, archive.reports()}, .manifests{context}, .stranded_pod{context}},
       health(metrics) {
-  app::Register(loops,
-                {cluster, backup, schedule, store, archive, restore, task, auth.authentication,
-                 auth.role, auth.user, fleet, base_backup, manifests, stranded_pod});
+  app::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
+                        auth.authentication, auth.role, auth.user, fleet, upkeep.base_backup,
+                        upkeep.manifests, upkeep.stranded_pod});
   loops.AddChecks(health);
 }
 
