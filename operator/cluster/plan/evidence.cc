@@ -111,12 +111,16 @@ bool MeansDataIsUnusable(std::int32_t code) {
          exit == ExitCode::kDataRolledBack;
 }
 
-// A learner starts empty. While a cluster moves in, the members of its source have the data.
-bool HasEmptiedVolume(const View& view, const MemberView& member) {
+bool ReachesNoPeer(const MemberView& member) {
   const PodFacts* pod = member.pod();
   return pod != nullptr && pod->last_exit && !pod->ready && !pod->node_silent_since &&
          static_cast<ExitCode>(pod->last_exit->code) == ExitCode::kEmptyWithoutPeers &&
-         member.server() == nullptr && view.IsVoter(member) && !view.MovesIn();
+         member.server() == nullptr;
+}
+
+// A learner starts empty. While a cluster moves in, the members of its source have the data.
+bool HasEmptiedVolume(const View& view, const MemberView& member) {
+  return ReachesNoPeer(member) && view.IsVoter(member) && !view.MovesIn();
 }
 
 Evidence FindEvidence(const View& view, const MemberView& member) {

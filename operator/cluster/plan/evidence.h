@@ -39,6 +39,8 @@ struct Evidence {
 
 // Whether this exit code of a server means that its data can never be used again.
 bool MeansDataIsUnusable(std::int32_t code);
+// Whether the member's server has no data, and has found no member to join.
+bool ReachesNoPeer(const MemberView& member);
 // Whether the member had data, and its server has found the volume empty.
 bool HasEmptiedVolume(const View& view, const MemberView& member);
 

@@ -135,7 +135,8 @@ void View::JoinMembers() {
 bool View::IsVoter(const MemberView& member) const {
   if (list_known()) return member.voter();
   const bool gone = member.leaving && (!member.volume() || member.volume()->retained);
-  return member.joined && !gone;
+  const bool never_started = ReachesNoPeer(member) && member.pod()->role == "learner";
+  return member.joined && !gone && !never_started;
 }
 
 void View::Count() {

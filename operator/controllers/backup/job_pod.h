@@ -38,6 +38,8 @@ inline constexpr const char* kAnnotationReturnsTo = "quorate.dev/returns-to";
 
 // On a pod whose log or report names keys of etcd, so that the support bundle leaves it out.
 inline constexpr const char* kLabelNamesKeys = "quorate.dev/names-keys";
+// Ends the name of the pod that writes the keys of an EtcdRestore to a cluster.
+inline constexpr const char* kPutBackPodSuffix = "-put-back";
 
 // Tells the job about the cluster's origin, and its timelines if it has ever branched.
 void AddTimelines(const api::EtcdCluster& cluster, JobSpec& job);

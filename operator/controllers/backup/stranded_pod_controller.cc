@@ -1,5 +1,6 @@
 #include "operator/controllers/backup/stranded_pod_controller.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@ namespace resources = kube::resources;
 constexpr std::chrono::seconds kStrandedAgeMin{30};
 // For the pod's termination, and for the clock of its node.
 constexpr std::chrono::minutes kAfterPodDeadline{2};
+constexpr std::chrono::seconds kWithoutReadyNodeRetry{30};
 
 const Json* FindOwner(const Json& pod) {
   const Json* owners = kube::Find(pod, "/metadata/ownerReferences");
@@ -29,16 +31,20 @@ const Json* FindOwner(const Json& pod) {
   return nullptr;
 }
 
+bool HasFailed(const Json& node) {
+  return observe::NodeSilentSince(node) || !observe::NodeProblem(node).empty();
+}
+
 bool WritesKeys(const Json& pod) {
   const Json* owner = FindOwner(pod);
-  return !kube::Label(pod, kLabelNamesKeys).empty() && owner != nullptr &&
+  return kube::Name(pod).ends_with(kPutBackPodSuffix) && owner != nullptr &&
          kube::Text(*owner, "/kind") == resources::kEtcdRestores.kind;
 }
 
 // Returns nullopt if the pod is to stay.
 std::optional<api::Time> FindRemovalTime(const Json& pod, const Json& node) {
   const std::optional<api::Time> silent_since = observe::NodeSilentSince(node);
-  if (!silent_since && observe::NodeProblem(node).empty()) return std::nullopt;
+  if (!HasFailed(node)) return std::nullopt;
   const JobState job = ReadJob(pod);
   const bool is_running = std::holds_alternative<JobRunning>(job);
   // The owner of a pod that has ended still needs its report. A kubelet that responds may recover,
@@ -52,7 +58,28 @@ std::optional<api::Time> FindRemovalTime(const Json& pod, const Json& node) {
          std::chrono::seconds(kube::Number(pod, "/spec/activeDeadlineSeconds"));
 }
 
-void ReportRemoval(runtime::EventRecorder& events, const Json& pod) {
+// If no node is ready, the control plane is more likely to be cut off, and the pod has nowhere to
+// go.
+Result<bool> HasReadyNode(kube::Reader& cached) {
+  const auto nodes = TRY(cached.List(resources::kNodes, "", ""));
+  return std::ranges::any_of(nodes, [](const kube::ObjectPtr& node) { return !HasFailed(*node); });
+}
+
+// Kubernetes would detach such a volume by force, while the old pod may still be writing to it.
+Result<std::optional<std::string>> FindSingleNodeClaim(kube::Reader& live, const Json& pod) {
+  for (const Json& volume : pod.value("/spec/volumes"_json_pointer, Json::array())) {
+    const std::string name = kube::Text(volume, "/persistentVolumeClaim/claimName");
+    if (name.empty()) continue;
+    const auto claim = TRY(
+        kube::FindObject(live, resources::kPersistentVolumeClaims, {kube::Namespace(pod), name}));
+    if (!claim) continue;
+    const Json modes = claim->value("/spec/accessModes"_json_pointer, Json::array());
+    if (std::ranges::count(modes, Json("ReadWriteMany")) == 0) return std::optional(name);
+  }
+  return std::optional<std::string>();
+}
+
+void Report(runtime::EventRecorder& events, const Json& pod, const std::string& outcome) {
   const Json* owner = FindOwner(pod);
   if (owner == nullptr) return;
   const Json object = {{"apiVersion", kube::Text(*owner, "/apiVersion")},
@@ -62,8 +89,8 @@ void ReportRemoval(runtime::EventRecorder& events, const Json& pod) {
                          {"name", kube::Text(*owner, "/name")},
                          {"uid", kube::Text(*owner, "/uid")}}}};
   events.Record(object, runtime::EventType::kWarning, "NodeLost", "DeletePod",
-                "pod " + kube::Name(pod) + " was removed, because its node " +
-                    kube::Text(pod, "/spec/nodeName") + " has failed");
+                "node " + kube::Text(pod, "/spec/nodeName") + " has failed, and pod " +
+                    kube::Name(pod) + " " + outcome);
 }
 
 }  // namespace
@@ -75,7 +102,7 @@ bool IsStrandedPod(kube::Reader& cached, const Json& pod) {
       kube::Annotation(pod, api::kAnnotationStart) == "restore")
     return false;
   const auto node = cached.Get(resources::kNodes, {"", name});
-  return node.ok() && (observe::NodeSilentSince(*node) || !observe::NodeProblem(*node).empty());
+  return node.ok() && HasFailed(*node);
 }
 
 Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
@@ -87,6 +114,13 @@ Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
   const std::optional<api::Time> due = node ? FindRemovalTime(*pod, *node) : std::nullopt;
   if (!due) return Requeue{};
   if (*due > context_.Now()) return Requeue{*due - context_.Now()};
+  if (!TRY(HasReadyNode(context_.cached))) return Requeue{kWithoutReadyNodeRetry};
+  if (const auto claim = TRY(FindSingleNodeClaim(context_.live, *pod))) {
+    Report(context_.events, *pod,
+           "cannot move, because PVC " + *claim +
+               " is not ReadWriteMany; bring the node back, or power it off and delete it");
+    return Requeue{};
+  }
   // Only another controller's finalizer keeps a pod that has no grace period left.
   if (kube::IsDeleting(*pod) && kube::Number(*pod, "/metadata/deletionGracePeriodSeconds") == 0)
     return Requeue{};
@@ -96,7 +130,7 @@ Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
                                           .grace_seconds = 0});
   if (!done.ok() && kube::IsNotFound(done.error())) return Requeue{};
   if (!done.ok()) return done.error();
-  ReportRemoval(context_.events, *pod);
+  Report(context_.events, *pod, "was removed from it");
   return Requeue{};
 }
 

@@ -3,10 +3,10 @@
 // Kubernetes keeps such a pod until its kubelet confirms that it has stopped, which a dead node
 // never does. Once the pod is gone, the controller that needs it creates it again on another node.
 //
-// The old pod may still be running. That is harmless for a store, where each backup has its own
-// folder and archivers accept overlapping segments. A pod that writes keys to a cluster stays until
-// its deadline, which its kubelet enforces without the API server. Pods with a member's volume are
-// left to the planner.
+// The old pod may still be running. That is harmless for a bucket or a ReadWriteMany volume, where
+// each backup has its own folder and archivers accept overlapping segments. A pod that writes keys
+// to a cluster stays until its deadline, which its kubelet enforces without the API server. Pods
+// with a member's volume are left to the planner.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one pod.

@@ -54,8 +54,9 @@ std::string HintAboutArchive(const RestoreInput& input) {
 
 std::string RestorePodName(const api::EtcdRestore& restore) {
   if (!api::RestoresKeys(restore.spec)) return restore.meta.name + "-trial";
-  return restore.meta.name +
-         (restore.status.phase == api::RestorePhase::kRestoring ? "-put-back" : "-compare");
+  return restore.meta.name + (restore.status.phase == api::RestorePhase::kRestoring
+                                  ? backup::kPutBackPodSuffix
+                                  : "-compare");
 }
 
 void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {

@@ -62,7 +62,7 @@ for pod in "${pods[@]}"; do
 done
 kn patch etcdcluster c --type=merge -p '{"spec": {"paused": false}}' >/dev/null
 wait_for "a restore is offered" 180 holds etcdclusters/c '.status.choices[0].action == "Restore"'
-expect_match "the status" "data directory is empty" "$(status_of c .status.message)"
+expect_match "the status" "members are empty or lost" "$(status_of c .status.message)"
 quorate approve c --yes --timeout=5m
 wait_ready c 3
 expect_served ectl c

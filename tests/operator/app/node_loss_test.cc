@@ -20,6 +20,13 @@ class NodeLossTest : public testing::Test {
     scene_.Apply(3);
     ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
     scene_.Put(resources::kEtcdBackupStores, "s", {{"pvc", {{"claimName", "backups"}}}});
+    SetAccessMode("ReadWriteMany");
+  }
+  void SetAccessMode(const std::string& mode) {
+    Json claim = kube::MakeObject(resources::kPersistentVolumeClaims, {"default", "backups"});
+    claim["spec"]["accessModes"] = {mode};
+    scene_.api.Remove(resources::kPersistentVolumeClaims, kube::RefOf(claim));
+    scene_.api.Put(resources::kPersistentVolumeClaims, claim);
   }
   std::string NodeOf(const std::string& pod) const {
     return kube::Text(scene_.Get(resources::kPods, pod), "/spec/nodeName");
@@ -98,6 +105,23 @@ TEST_F(NodeLossTest, TheFailureOfAnotherNodeLeavesTheArchiverAlone) {
   EXPECT_THAT(Warnings("NodeLost"), IsEmpty());
 }
 
+TEST_F(NodeLossTest, AnArchiverWithASingleNodeVolumeStaysAndSaysWhy) {
+  SetAccessMode("ReadWriteOnce");
+  const std::string node = StartArchive();
+  scene_.nodes.StopNode(node);
+  scene_.Pass(120);
+  EXPECT_EQ(NodeOf("a-archive"), node);
+  EXPECT_THAT(Warnings("NodeLost"), ElementsAre(HasSubstr("PVC backups is not ReadWriteMany")));
+}
+
+TEST_F(NodeLossTest, NothingIsRemovedWhileNoNodeIsReady) {
+  const std::string node = StartArchive();
+  for (const Json& one : scene_.api.All(resources::kNodes, ""))
+    scene_.nodes.StopNode(kube::Name(one));
+  scene_.Pass(120);
+  EXPECT_EQ(NodeOf("a-archive"), node);
+}
+
 TEST_F(NodeLossTest, ABackupCompletesOnAnotherNode) {
   scene_.nodes.StopNode(NodeOf(StartEndlessBackup()));
   EXPECT_TRUE(scene_.Until(
@@ -110,18 +134,18 @@ TEST_F(NodeLossTest, ABackupCompletesOnAnotherNode) {
 TEST_F(NodeLossTest, APodThatWritesKeysStaysUntilItsDeadline) {
   scene_.Put(resources::kEtcdRestores, "r", {{"clusterRef", {{"name", "none"}}}, {"undo", true}});
   const Json owner = scene_.Get(resources::kEtcdRestores, "r");
-  Json pod = kube::MakeObject(resources::kPods, {"default", "keys"});
+  Json pod = kube::MakeObject(resources::kPods, {"default", "r-put-back"});
   pod["metadata"]["labels"] = {{"app.kubernetes.io/managed-by", api::kManagedBy},
-                               {"app.kubernetes.io/component", "backup"},
-                               {"quorate.dev/names-keys", "true"}};
+                               {"app.kubernetes.io/component", "backup"}};
   pod["metadata"]["ownerReferences"] = {kube::OwnerReference(resources::kEtcdRestores, owner)};
   pod["spec"] = {{"activeDeadlineSeconds", 600}, {"containers", {{{"name", "archive"}}}}};
   scene_.api.Put(resources::kPods, pod);
-  ASSERT_TRUE(scene_.Until([&] { return Runs("keys"); }));
-  scene_.nodes.StopNode(NodeOf("keys"));
+  ASSERT_TRUE(scene_.Until([&] { return Runs("r-put-back"); }));
+  scene_.nodes.StopNode(NodeOf("r-put-back"));
   scene_.Pass(600);
-  EXPECT_TRUE(Runs("keys"));
-  EXPECT_TRUE(scene_.Until([&] { return scene_.Get(resources::kPods, "keys").is_null(); }, 180));
+  EXPECT_TRUE(Runs("r-put-back"));
+  EXPECT_TRUE(
+      scene_.Until([&] { return scene_.Get(resources::kPods, "r-put-back").is_null(); }, 180));
 }
 
 TEST_F(NodeLossTest, ALearnerIsReplacedAtOnce) {

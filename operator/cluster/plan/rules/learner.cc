@@ -70,7 +70,9 @@ std::string WhyTooLate(const View& view, const MemberView& learner) {
   // Nothing is lost with a learner. A pod that was scheduled to a node that had failed before would
   // only be followed by another one there.
   const PodFacts* pod = learner.pod();
-  if (pod != nullptr && pod->node_silent_since && pod->node_silent_since >= pod->created)
+  const bool repairs =
+      view.spec().repair.policy != api::Automation::kOff && NodeLossDue(view, learner);
+  if (repairs && pod != nullptr && pod->node_silent_since && pod->node_silent_since >= pod->created)
     return "its node " + pod->node + " is unreachable";
   const auto began = BeganAt(learner);
   const auto patience = kPatience + SnapshotTime(view);

@@ -144,8 +144,10 @@ bool IsComplete(const View& view) {
 Verdict AwaitContact(const View& view, const MemberView& member, const PlanMaker& plans) {
   if (!view.MovesIn() || HasOwnVoter(view)) return std::nullopt;
   const PodFacts& pod = *member.pod();
-  const bool failed = pod.last_exit && !pod.ready &&
-                      pod.last_exit->code == static_cast<std::int32_t>(ExitCode::kStartFailed);
+  // Servers before 0.7 exit with the general code.
+  const bool failed = ReachesNoPeer(member) ||
+                      (pod.last_exit && !pod.ready &&
+                       pod.last_exit->code == static_cast<std::int32_t>(ExitCode::kStartFailed));
   if (failed) {
     return plans.WaitBriefly<WaitingForUser>(
         view, member.name,

@@ -57,6 +57,7 @@ bool MayRestoreAutomatically(const View& view, const api::Choice& first) {
   if (NeedsApproval(view, first)) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     if (!view.IsVoter(member)) return true;
+    if (HasEmptiedVolume(view, member)) return false;  // its disk may only be unmounted
     return FindEvidence(view, member).cause == Cause::kDataGone && member.unhealthy_since &&
            view.now() - *member.unhealthy_since >= view.spec().repair.grace_period;
   });
@@ -93,6 +94,9 @@ std::string DescribeLastFailure(const View& view) {
 std::string DescribeCause(const View& view, Loss loss) {
   if (loss == Loss::kQuorum) return "quorum is permanently lost, and a restore was chosen";
   if (loss != Loss::kAllVolumes) return "a restore was chosen";
+  const auto is_emptied = [&](const MemberView& member) { return HasEmptiedVolume(view, member); };
+  if (std::ranges::any_of(view.members(), is_emptied))
+    return "the volumes of all members are empty or lost; if a disk is only unmounted, mount it";
   if (view.voters() > 0) return "the volumes of all members are lost, including their data";
   return "no PVC with the data of etcd cluster " + ToHex(view.cluster_id().value) + " is in use";
 }
