@@ -89,6 +89,25 @@ void EndAtDeparture(const StoreContents& contents, const Trace& tip,
   }
 }
 
+// A rehearsal without writes of its own may be the only intact copy of a state that its source has
+// kept. Returns the revision of that state in the source.
+std::optional<std::int64_t> FindCopiedRevision(const StoreContents& contents,
+                                               const NewestStates& newest,
+                                               const RecoveryRange& range) {
+  if (!newest.idle_copies.contains(range.folder)) return std::nullopt;
+  const backup_contract::FolderOrigin* const origin = contents.OriginOf(range.folder);
+  if (origin == nullptr || origin->ancestors.empty()) return std::nullopt;
+  const backup_contract::Position& taken = origin->ancestors.front().position;
+  const bool is_kept =
+      taken.known() &&
+      Compare(taken, MakePosition(newest.records, range.timeline, range.cluster_id, range.last)) ==
+          backup_contract::Order::kSame &&
+      std::ranges::any_of(newest.position.spans, [&](const backup_contract::Span& span) {
+        return span.timeline == taken.spans.front().timeline && span.last >= taken.revision();
+      });
+  return is_kept ? std::optional(taken.revision()) : std::nullopt;
+}
+
 // A member without a leader may lag, so its backup is only as recent as the states that it
 // contains.
 void DateBackupsWithoutLeader(const StoreContents& contents, std::vector<RangeEnd>& ends) {
@@ -191,6 +210,9 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
       EndAtDeparture(contents, tip, copy.position, end.range);
     }
   }
+  for (RangeEnd& end : newest.ends) {
+    if (FindCopiedRevision(contents, newest, end.range)) end.last_kept = end.range.last;
+  }
   const auto tip_of = [&](const RangeEnd& end) -> const Trace& {
     const auto own = std::ranges::find(lineage.tips, end.range.folder, &Trace::folder);
     return own == lineage.tips.end() ? first : *own;
@@ -201,7 +223,8 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
   // Of two ancestors of one state, that with the higher revision contains the other. Abandoned
   // states have no such order, and are listed by time.
   std::ranges::stable_sort(newest.ends, std::greater(), [&](const RangeEnd& end) {
-    return std::tuple(is_newest(end), end.abandoned() ? 0 : end.range.last,
+    const auto revision = FindCopiedRevision(contents, newest, end.range).value_or(end.range.last);
+    return std::tuple(is_newest(end), end.abandoned() ? 0 : revision,
                       IsOnTrace(end.range, tip_of(end)), end.range.until, end.range.last);
   });
   if (is_ambiguous) {

@@ -58,6 +58,25 @@ void CauseDisaster(Drill& drill, sim::Prng& random) {
   drill.UndoRestore();
 }
 
+std::unique_ptr<Drill> RunRandomDisasters(sim::Prng& random) {
+  const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
+                             .archives = random.Chance(850),
+                             .encrypts = random.Chance(400),
+                             .authenticates = random.Chance(400),
+                             .copies = random.Chance(300),
+                             .has_mishaps = random.Chance(500),
+                             .continues = random.Chance(500),
+                             .clock_skew = ChooseSkew(random)};
+  auto drill = std::make_unique<Drill>(random.Next(), options);
+  for (int disaster = 0; disaster < 5 && !drill->is_over(); ++disaster) {
+    if (disaster == 0 || random.Chance(650)) PrepareDisaster(*drill, random);
+    if (random.Chance(500)) drill->HoldBaseBackups(random.Chance(700));
+    if (!drill->is_over()) CauseDisaster(*drill, random);
+    if (random.Chance(500)) drill->StopOtherSite();
+  }
+  return drill;
+}
+
 TEST(DisastersTest, TheArchiveComesBeforeALaggingSurvivor) {
   Drill drill(1, {});
   drill.Work(30);
@@ -293,24 +312,22 @@ TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
                                                   {"restore: exact", 10},
                                                   {"choice: Recover", 3},
                                                   {"re-creation: newest, from the store", 10}};
-  RunSeeds(4, per_hundred, [](sim::Prng& random) {
-    const DrillOptions options{.replicas = random.Chance(600) ? 3 : 1,
-                               .archives = random.Chance(850),
-                               .encrypts = random.Chance(400),
-                               .authenticates = random.Chance(400),
-                               .copies = random.Chance(300),
-                               .has_mishaps = random.Chance(500),
-                               .continues = random.Chance(500),
-                               .clock_skew = ChooseSkew(random)};
-    auto drill = std::make_unique<Drill>(random.Next(), options);
-    for (int disaster = 0; disaster < 5 && !drill->is_over(); ++disaster) {
-      if (disaster == 0 || random.Chance(650)) PrepareDisaster(*drill, random);
-      if (random.Chance(500)) drill->HoldBaseBackups(random.Chance(700));
-      if (!drill->is_over()) CauseDisaster(*drill, random);
-      if (random.Chance(500)) drill->StopOtherSite();
-    }
-    return drill;
-  });
+  RunSeeds(4, per_hundred, RunRandomDisasters);
+}
+
+TEST(DisastersTest, SeedsThatHaveFoundFaults) {
+  const std::map<std::uint64_t, const char*> seeds = {
+      {720065, "the cache of the EtcdCluster is behind while its closing is stored"},
+      {720089, "a side of a fork has no backup of its own"},
+      {730437, "all volumes are lost just after a learner was added"},
+      {740061, "kubectl replace drops the order of a restore"},
+      {760041, "only a rehearsal has the writes of a damaged segment"}};
+  for (const auto& [seed, situation] : seeds) {
+    sim::Prng random(seed);
+    const std::unique_ptr<Drill> drill = RunRandomDisasters(random);
+    drill->AwaitAllMembers();
+    EXPECT_EQ(drill->failure(), std::nullopt) << seed << ": " << situation;
+  }
 }
 
 }  // namespace
