@@ -20,8 +20,16 @@ bool Ledger::IsFork(std::int64_t revision, WriteId state) const {
 }
 
 void Ledger::GiveUp(WriteId other, WriteId kept) {
+  const std::set<WriteId> was_given_up = given_up_;
   for (const WriteId write : WritesOf(other)) given_up_.insert(write);
-  for (const WriteId write : WritesOf(kept)) given_up_.erase(write);
+  for (const WriteId write : WritesOf(kept)) {
+    if (given_up_.erase(write) > 0 && was_given_up.contains(write)) revived_.insert(write);
+  }
+}
+
+bool Ledger::HasRevivedWrites(WriteId state) const {
+  return std::ranges::any_of(revived_,
+                             [&](WriteId write) { return model_.Includes(state, write); });
 }
 
 bool Ledger::HasGivenUpWrites(WriteId state) const {

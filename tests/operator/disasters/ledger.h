@@ -36,6 +36,7 @@ class Ledger {
   // The user keeps `kept`, and does without the writes that only `other` has.
   void GiveUp(WriteId other, WriteId kept);
   bool HasGivenUpWrites(WriteId state) const;
+  bool HasRevivedWrites(WriteId state) const;  // that were given up, and later taken back
   // The number of its writes that nobody has given up. A state with more loses less.
   std::size_t CountWanted(WriteId state) const;
   // The writes of `other` that `state` lacks and that nobody has given up, the oldest first.
@@ -54,6 +55,7 @@ class Ledger {
   std::map<WriteId, WallTime> times_;
   std::map<std::pair<std::string, std::int64_t>, std::set<WriteId>> states_;
   std::set<WriteId> given_up_;
+  std::set<WriteId> revived_;
   std::set<WriteId> owed_;
 };
 

@@ -139,6 +139,11 @@ void Drill::CheckChoices(const Json& choices) {
     // A choice that has failed, or that brings discarded writes back, avoids no loss.
     if (!first || ledger_.HasGivenUpWrites(*state) || RisksOf(choice).contains("FailedBefore"))
       continue;
+    // No store can tell which is the later of two opposite decisions, if that one did not see the
+    // other's copy.
+    if (has_unseen_copy_ && ledger_.HasRevivedWrites(*state) &&
+        RisksOf(choice).contains("Diverged"))
+      continue;
     if (ledger_.CountWanted(*state) > ledger_.CountWanted(*first)) {
       return Fail("the first choice gives " + Describe(first) + ", but " +
                   kube::Text(choice, "/id") + " gives " + Describe(state));
