@@ -129,6 +129,27 @@ void DateBackupsWithoutLeader(const StoreContents& contents, std::vector<RangeEn
   }
 }
 
+// The sides are in the order of their newest states. After damage, all that is left of one may be a
+// state that a later one includes.
+void DemoteDamagedSides(const Lineage& lineage, NewestStates& newest) {
+  const auto position = [&](const RangeEnd& end) {
+    backup_contract::Position kept =
+        MakePosition(newest.records, end.range.timeline, end.range.cluster_id, end.range.last);
+    kept.replaced.clear();
+    return kept;
+  };
+  const auto sides_end = std::ranges::find(newest.ends, "", &RangeEnd::side);
+  for (auto side = sides_end; side != newest.ends.begin();) {
+    --side;
+    const auto tip = std::ranges::find(lineage.tips, side->side, &Trace::folder);
+    if (side->range.last >= tip->state.revision) continue;
+    const auto better = std::find_if(side + 1, sides_end, [&](const RangeEnd& other) {
+      return Compare(position(other), position(*side)) == backup_contract::Order::kContains;
+    });
+    if (better != sides_end) std::rotate(side, side + 1, better + 1);
+  }
+}
+
 // A report has room for only a few points, and the best of each side must be among them.
 void OfferSides(const StoreContents& contents, const Lineage& lineage, NewestStates& newest) {
   const auto keeps = [&](const Trace& tip, const RecoveryRange& range) {
@@ -153,6 +174,7 @@ void OfferSides(const StoreContents& contents, const Lineage& lineage, NewestSta
     best->side = tip.folder;
     std::rotate(next++, best, best + 1);
   }
+  DemoteDamagedSides(lineage, newest);
   if (lineage.tips.size() == 1 && !lineage.is_given_up) {
     newest.obstacle = failure::Ambiguous(
         described.front() +

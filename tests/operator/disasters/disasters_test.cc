@@ -321,7 +321,8 @@ TEST(DisastersTest, SeedsThatHaveFoundFaults) {
       {720089, "a side of a fork has no backup of its own"},
       {730437, "all volumes are lost just after a learner was added"},
       {740061, "kubectl replace drops the order of a restore"},
-      {760041, "only a rehearsal has the writes of a damaged segment"}};
+      {760041, "only a rehearsal has the writes of a damaged segment"},
+      {780150, "damage has left less of the original than of its recovery"}};
   for (const auto& [seed, situation] : seeds) {
     sim::Prng random(seed);
     const std::unique_ptr<Drill> drill = RunRandomDisasters(random);
