@@ -61,10 +61,13 @@ bool DataModel::HasRevision(WriteId write, std::int64_t revision) const {
   });
 }
 
-WriteId DataModel::FindRetentionStart(std::size_t count) const {
+WriteId DataModel::FindRetentionStart(std::size_t count, WriteId state) const {
   if (scheduled_.size() <= count) return 0;
-  const std::string& key = scheduled_[scheduled_.size() - count];
-  return backups_.at(key.substr(0, key.rfind('/')));
+  for (const std::string& key : std::span(scheduled_).last(count)) {
+    const WriteId kept = backups_.at(key.substr(0, key.rfind('/')));
+    if (Includes(state, kept)) return kept;
+  }
+  return state;
 }
 
 bool DataModel::IsExpiring(WriteId state, std::size_t count) const {

@@ -65,8 +65,9 @@ class DataModel {
   // Whether the first store has the write under this revision, and not only in a later timeline.
   bool HasRevision(WriteId write, std::int64_t revision) const;
   bool IsArchived(WriteId write) const { return HasRevision(write, 0); }
-  // The oldest of the last `count` scheduled backups, if there were more; otherwise 0.
-  WriteId FindRetentionStart(std::size_t count) const;
+  // The oldest of the last `count` scheduled backups that `state` includes, or else `state`. It is
+  // 0 if there were no more than `count`.
+  WriteId FindRetentionStart(std::size_t count, WriteId state) const;
   // Whether a scheduled backup has this state, and at least `count` came after it.
   bool IsExpiring(WriteId state, std::size_t count) const;
 

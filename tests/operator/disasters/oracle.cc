@@ -64,7 +64,8 @@ void Drill::CheckStores() {
   for (const WriteId write : owed) {
     // With an archive, each point since the oldest backup that retention keeps must be restorable.
     // For other writes, a later state is enough.
-    const bool is_point = options_.archives && write >= model_.FindRetentionStart(kKeptBackups);
+    const bool is_point =
+        options_.archives && write >= model_.FindRetentionStart(kKeptBackups, last_write_);
     const auto stored = model_.FindNewestRestorable(is_point ? write : last_write_, kFirstStore);
     // The newest backups may all be of a history that was given up.
     if (stored < write && (options_.archives || write > debts_.replaced))
