@@ -140,6 +140,7 @@ void Drill::RestoreEarlierWrite() {
       acknowledged_[random_.Below(acknowledged_.size())].write, kFirstStore);
   const auto target = std::ranges::find(acknowledged_, write.value_or(0), &Acknowledged::write);
   if (target == acknowledged_.end() || !model_.HasRevision(target->write, target->revision)) return;
+  if (target->is_in_later_timeline) return;
   // Its backup may be of the other timeline.
   if (!options_.archives && ledger_.IsFork(target->revision, target->write)) return;
   // Retention may delete it before the restore has found it.

@@ -161,6 +161,7 @@ class Drill {
     std::string timeline;
     std::chrono::system_clock::time_point time;
     bool is_timed = false;  // the archiver was running; otherwise it dates the write later
+    bool is_in_later_timeline = false;  // if the store has it at all
   };
   // The current planned event, and what earlier moves have left.
   struct Planned {

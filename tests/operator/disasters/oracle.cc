@@ -212,6 +212,8 @@ void Drill::CheckNewDatabase() {
   if (is_restored || expected.is_undo) before_restore_ = before;
   if (expected.is_undo) model_.NoteUndo();
   Disturb(scene().clock().Now() + kArchiverStartMax);
+  for (Acknowledged& one : acknowledged_)
+    one.is_in_later_timeline |= !is_restored && !model_.HasRevision(one.write, one.revision);
   // A recovered timeline whose parent has no segment has points only from its base backup on.
   const auto stored = model_.FindNewestRestorable(last_write_, kFirstStore);
   if (!is_restored && stored && !model_.IsArchived(*stored))
