@@ -25,9 +25,17 @@ std::vector<backup_contract::FolderPosition> StateAndAncestors(
   const backup_contract::Position kept{
       WithEarlierSpans(states.front().position, origin->ancestors).spans,
       states.front().position.revision_max};
+  const auto writes = [](const backup_contract::FolderPosition& entry) {
+    return backup_contract::Position{entry.position.spans, entry.position.revision_max};
+  };
   for (const backup_contract::FolderPosition& ancestor : origin->ancestors) {
-    if (ancestor.folder.empty() ||
-        !Contains(kept, {ancestor.position.spans, ancestor.position.revision_max}))
+    // Without the later state of a folder, the earlier one would look like the point of a fork.
+    const auto is_later = [&](const backup_contract::FolderPosition& other) {
+      return other.folder == ancestor.folder && Contains(kept, writes(other)) &&
+             Compare(writes(other), writes(ancestor)) == backup_contract::Order::kContains;
+    };
+    if (ancestor.folder.empty() || !Contains(kept, writes(ancestor)) ||
+        std::ranges::any_of(origin->ancestors, is_later))
       continue;
     states.push_back({ancestor.folder, ancestor.position, ancestor.time});
     if (FormatFolderPositions(states).size() <= kBytesMax) continue;
@@ -80,6 +88,7 @@ Result<backup::restore::SourceOptions> MakeSourceOptions(const BackupRun& run,
                                                          const FoundStore& found) {
   backup::restore::SourceOptions options{run.Keys(), {.now = run.Now()}};
   options.query.timelines = TRY(run.Timelines());
+  options.query.origin = TRY(run.Origin());
   options.query.new_cluster = run.Variable(backup_contract::kNewClusterVariable);
   options.make_pool = [&](std::size_t segments) { return OpenFetchPool(found.reopen, segments); };
   return options;
