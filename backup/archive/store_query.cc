@@ -109,8 +109,9 @@ Status AddAncestors(objectstore::ObjectStore& store, const std::string& folder,
     }
   }
   const std::set<std::string> folders = FoldersOf(contents);
+  const auto has_origin = [&](const std::string& one) { return contents.OriginOf(one) != nullptr; };
   is_recorded &= folders.empty() ? std::ranges::count(folder, '/') != 2
-                                 : folders.size() == contents.origins.size();
+                                 : std::ranges::all_of(folders, has_origin);
   return is_recorded ? Status() : SearchAncestors(store, folder, contents, add);
 }
 

@@ -10,6 +10,7 @@
 #include "operator/controllers/restore/restore_keys.h"
 #include "operator/controllers/restore/restore_steps.h"
 #include "operator/model/encryption.h"
+#include "operator/model/origin.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/restore_target.h"
 
@@ -81,6 +82,9 @@ void AddRestoreStep(const RestoreInput& input, backup::JobSpec& job) {
           model::TimelinesForSource(*input.cluster, SourcePathOf(input), PinnedSourceOf(input));
       !timelines.empty()) {
     job.environment[backup_contract::kTimelinesVariable] = std::move(timelines);
+    // The cluster may not have stored anything yet.
+    if (const auto origin = model::OriginOf(*input.cluster, input.history); origin.known())
+      job.environment[backup_contract::kOriginVariable] = FormatFolderOrigin(origin);
   }
   job.deadline = kStepDeadline;
   job.annotations[std::string(api::kAnnotationApprove)] = ApprovalOf(restore);

@@ -322,7 +322,9 @@ TEST(DisastersTest, SeedsThatHaveFoundFaults) {
       {730437, "all volumes are lost just after a learner was added"},
       {740061, "kubectl replace drops the order of a restore"},
       {760041, "only a rehearsal has the writes of a damaged segment"},
-      {780150, "damage has left less of the original than of its recovery"}};
+      {770826, "a second store has only the folder of three restores ago"},
+      {780150, "damage has left less of the original than of its recovery"},
+      {810006, "a moved cluster is restored before it has stored anything"}};
   for (const auto& [seed, situation] : seeds) {
     sim::Prng random(seed);
     const std::unique_ptr<Drill> drill = RunRandomDisasters(random);
