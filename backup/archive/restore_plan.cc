@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "backup/archive/segment_keys.h"
+#include "backup/archive/store_positions.h"
 #include "backup/contract/failure.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
@@ -239,6 +240,17 @@ bool IsArchivedAgain(const ArchiveLine* earlier, const ArchiveLine* later) {
          caught_up->until > earlier->end();
 }
 
+// Whether `later` has a backup of exactly this revision, which it has inherited from `earlier`.
+bool HasBackupOfInherited(const StoreContents& contents, const History& later,
+                          const History& earlier, std::int64_t revision) {
+  const backup_contract::FolderOrigin* const origin = contents.OriginOf(later.folder);
+  if (origin == nullptr || later.base->forked() || later.base->revision != revision) return false;
+  return std::ranges::any_of(origin->ancestors, [&](const backup_contract::FolderPosition& entry) {
+    return entry.folder == earlier.folder &&
+           LastInherited(entry.position, later.timeline, later.cluster_id) >= revision;
+  });
+}
+
 // A cluster that is re-created on its volumes records its timelines again in a new folder, so a
 // fork may be in several, as is the last revision before the re-creation. The folder in which the
 // target was written has its exact time.
@@ -257,6 +269,9 @@ void DropRepeatedStates(const StoreContents& contents, const RestoreTarget& targ
     return history.base != nullptr && std::ranges::any_of(all, [&](const History& other) {
              if (!other.reaches || other.timeline != history.timeline ||
                  other.folder == history.folder || continues(other, history))
+               return false;
+             if (HasBackupOfInherited(contents, other, history, target.revision)) return true;
+             if (history.reaches && HasBackupOfInherited(contents, history, other, target.revision))
                return false;
              if (continues(history, other))
                return target.revision != 0 || target.time <= history.line->begin();
