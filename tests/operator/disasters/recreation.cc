@@ -192,6 +192,7 @@ void Drill::RollBackVolumes(bool with_objects, bool copies_are_closed) {
 
 void Drill::DeleteProtectedRelease() {
   ChangeSpec({{"deletionProtection", true}});
+  Disturb(scene().clock().Now() + std::chrono::minutes(1));  // the schedule may miss a run
   DeleteInAnyOrder({git_.begin() + 1, git_.end()});
   Work(2 + random_.Below(20));
   expected_ = {.event = "refused deletion", .needs_no_approval = true};
