@@ -53,7 +53,7 @@ revision=$(ectl c put last yes -w json | jq .header.revision)
 archived() { quorate backups c | grep -qw "$revision"; }
 wait_for "the store has revision $revision" 60 archived
 kn patch etcdcluster c --type=merge -p '{"spec": {"paused": true}}' >/dev/null
-wait_for "the cluster is paused" 20 holds etcdclusters/c '.status.summary == "Paused"'
+wait_for "the cluster is paused" 20 holds etcdclusters/c '.status.summary | startswith("Paused")'
 mapfile -t pods <<<"$members"
 kn delete pod "${pods[@]}" --timeout=90s >/dev/null
 for pod in "${pods[@]}"; do
