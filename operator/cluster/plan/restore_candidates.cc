@@ -65,12 +65,23 @@ bool HasLeftOwnHistory(const View& view, const backup_contract::RestorePoint& po
   return Compare(point.position, own) == Order::kDiverged;
 }
 
+// The timeline of a failed restore never served, so the clients' last writes are on its parent.
+bool HasLeftHistoryBeforeFailure(const View& view, const backup_contract::RestorePoint& point) {
+  const model::History& history = view.desired().history;
+  const model::LastRestore& last = history.last_restore;
+  if (last.failure.empty() || last.past.empty() || history.timelines.empty()) return false;
+  const backup_contract::Position served =
+      backup_contract::MakePosition(history.timelines, history.timelines.back().parent,
+                                    last.past.back(), backup_contract::kAnyRevision);
+  return Compare(point.position, served) == Order::kDiverged;
+}
+
 // Whether another copy may have diverged from the point.
 bool IsBranch(const View& view, const StoreAnswer& own_answer,
               const backup_contract::RestorePoint& point) {
   if (!point.position.known()) return false;
   if (view.formed() && view.HasQuorum()) return true;
-  if (HasLeftOwnHistory(view, point)) return true;
+  if (HasLeftOwnHistory(view, point) || HasLeftHistoryBeforeFailure(view, point)) return true;
   return std::ranges::any_of(view.observed().loss.stores, [&](const StoreAnswer& answer) {
     if (!answer.resolution) return false;
     const auto& obstacle = answer.resolution->obstacle;

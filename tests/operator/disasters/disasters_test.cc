@@ -325,7 +325,8 @@ TEST(DisastersTest, SeedsThatHaveFoundFaults) {
       {770826, "a second store has only the folder of three restores ago"},
       {780150, "damage has left less of the original than of its recovery"},
       {810006, "a moved cluster is restored before it has stored anything"},
-      {830108, "a resumed cluster has a backup of the revision that it inherited"}};
+      {830108, "a resumed cluster has a backup of the revision that it inherited"},
+      {850295, "a restore from another branch fails, and the next choice states its loss"}};
   for (const auto& [seed, situation] : seeds) {
     sim::Prng random(seed);
     const std::unique_ptr<Drill> drill = RunRandomDisasters(random);
