@@ -148,8 +148,8 @@ Candidate RestoreCandidate(const View& view, const StoreAnswer& answer,
                                   : DescribeLostWrites(view, choice.time));
   const auto source = MakeStartRestore("", choice).source;
   Candidate candidate{std::move(choice), point.position};
-  if (!view.HasQuorum() &&
-      (answer.of_source ? MayLackOwnWrites(view, point) : HasLeftOwnHistory(view, point)))
+  const bool has_left = HasLeftOwnHistory(view, point) || HasLeftHistoryBeforeFailure(view, point);
+  if (!view.HasQuorum() && (answer.of_source ? MayLackOwnWrites(view, point) : has_left))
     candidate.Add(Concern::kOwnBackupsMayBeNewer);
   if (point.abandoned) candidate.Add(Concern::kAbandoned);
   for (const api::EtcdRestore& restore : view.observed().loss.restores) {
