@@ -277,11 +277,12 @@ width() {
   [ -z "$long" ] || complain "wider than 120 columns:" $long
 }
 
-# free_port: below those that the kernel gives to outgoing connections, and not among those of other tests.
+# free_port FIRST: one of 500, below those that the kernel gives to outgoing connections, and not among those of other tests.
 free_port() {
-  python3 - <<'EOF'
-import random, socket
-for port in random.sample(range(10000, 12000), 2000):
+  python3 - "$1" <<'EOF'
+import random, socket, sys
+first = int(sys.argv[1])
+for port in random.sample(range(first, first + 500), 500):
     try:
         socket.socket().bind(("127.0.0.1", port))
         print(port)
@@ -296,7 +297,7 @@ try() {
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' RETURN
   mkdir -p "$scratch/build/release" && ln -s "$BIN" "$scratch/build/release/bin"
-  client=http://127.0.0.1:$(free_port) peer=http://127.0.0.1:$(free_port)
+  client=http://127.0.0.1:$(free_port 10000) peer=http://127.0.0.1:$(free_port 10500)
   # The lines as a reader types them, but for the port; the last one ends the server.
   { echo 'trap "kill \$! 2>/dev/null || true" EXIT'
     marked try docs/standalone/index.md | sed "s|http://localhost:2379|$client|g"; } >"$scratch/try.sh"
@@ -313,7 +314,7 @@ try() {
 free_ending() {
   python3 - <<'EOF'
 import random, socket
-for ending in random.sample(range(0, 2700, 2), 1350):
+for ending in random.sample(range(2000, 2700, 2), 350):
     try:
         for port in [first * 10000 + ending + next for first in (1, 2, 3) for next in (0, 1)]:
             socket.socket().bind(("127.0.0.1", port))

@@ -164,7 +164,7 @@ begin() {
 free_ports() {  # two adjacent ports that are free on every address
   python3 - <<'PY'
 import random, socket
-for port in random.sample(range(10000, 12000, 2), 1000):
+for port in random.sample(range(11000, 12000, 2), 500):
     try:
         for next in (port, port + 1):
             socket.socket().bind(("", next))
