@@ -33,6 +33,16 @@ func (at site) String() string {
 
 func (at site) flags() string { return joinNonEmpty(" --context ", "-n "+at.namespace, at.contextName) }
 
+// deleteCommand returns the shell command that deletes this cluster.
+func (at site) deleteCommand(c *cluster) string {
+	command := fmt.Sprintf("kubectl %s delete etcdcluster %s", at.flags(), c.Metadata.Name)
+	if !c.Spec.DeletionProtection {
+		return command
+	}
+	return fmt.Sprintf(`kubectl %s patch etcdcluster %s --type merge -p '{"spec":{"deletionProtection":false}}' && %s`,
+		at.flags(), c.Metadata.Name, command)
+}
+
 // move stores nothing. Each run reads from the two EtcdClusters how far the move has come, and every step can be repeated.
 // It is the two operators that keep both sides from accepting writes; see backup/contract/closing.h.
 type move struct {
@@ -307,7 +317,7 @@ func (m *move) followHandover(ctx context.Context, begin time.Time) error {
 	if err := m.followCluster(ctx, m.to.client, m.name, m.timeout, m.targetProgress); err != nil {
 		return err
 	}
-	fmt.Fprintf(m.out, "The source stays stopped. To delete it: kubectl %s delete etcdcluster %s\n", m.from.flags(), m.name)
+	fmt.Fprintln(m.out, "The source stays stopped. To delete it: "+m.from.deleteCommand(m.source))
 	return nil
 }
 
@@ -369,7 +379,7 @@ func (m *move) printManifests(plan *movePlan) error {
 		plan.note("The target needs these Secrets first: %s.", strings.Join(secretNames, ", "))
 	}
 	if m.predecessor != nil {
-		plan.note("Delete the stopped EtcdCluster %s at the target first.", m.name)
+		plan.note("Delete the stopped EtcdCluster %s at the target first: %s", m.name, m.to.deleteCommand(m.predecessor))
 	}
 	for _, one := range plan.staleAccounts {
 		plan.note("Delete %s %s at the target first, because the source does not have it.", one.kind, one.Metadata.Name)

@@ -70,10 +70,14 @@ func (m *move) reopen(ctx context.Context, c *cluster) progress {
 
 // refuseAbort puts spec.handover back. The operator reports the risks of a reopening only once the field is removed.
 func (m *move) refuseAbort(ctx context.Context, reopening choice) error {
+	deletion := ""
+	if m.target != nil {
+		deletion = "  " + m.to.deleteCommand(m.target) + "\n"
+	}
 	refusal := fmt.Errorf("the source stays stopped, because the target may accept writes: %s\n"+
-		"To finish the move, run the command without --abort. To discard the target's writes, delete the target, and run:\n"+
+		"To finish the move, run the command without --abort. To discard the target's writes, delete the target and reopen the source:\n%[4]s"+
 		`  kubectl %[2]s patch etcdcluster %[3]s --type merge -p '{"spec":{"handover":null}}'`+
-		"\n  kubectl quorate %[2]s approve %[3]s", reopening.Warning, m.from.flags(), m.name)
+		"\n  kubectl quorate %[2]s approve %[3]s", reopening.Warning, m.from.flags(), m.name, deletion)
 	if m.source.Spec.Handover.Name == "" {
 		return refusal
 	}

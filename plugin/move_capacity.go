@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apiresource "k8s.io/apimachinery/pkg/api/resource"
@@ -42,14 +43,15 @@ func (p *movePlanner) checkCapacity(ctx context.Context, spec map[string]any) {
 	if needs.Replicas == 0 {
 		p.problem("The target needs at least one member to take the data over. Set its replicas.")
 	}
-	p.checkQuotas(ctx, needs, p.checkStorageClass(ctx, needs.Storage.StorageClassName))
+	p.checkQuotas(ctx, needs, p.checkStorageClass(ctx, needs))
 	if !p.ignoreNodes {
 		p.checkNodes(ctx, needs)
 	}
 }
 
 // checkStorageClass returns the class that the volumes get, if that is known.
-func (p *movePlanner) checkStorageClass(ctx context.Context, name string) string {
+func (p *movePlanner) checkStorageClass(ctx context.Context, needs memberNeeds) string {
+	name := needs.Storage.StorageClassName
 	all, err := list[object](ctx, p.to.client, resource{"/apis/storage.k8s.io/v1", "storageclasses", true}, "")
 	if !p.mayRead("the StorageClass", err) {
 		return name
@@ -64,8 +66,25 @@ func (p *movePlanner) checkStorageClass(ctx context.Context, name string) string
 	if name != "" {
 		missing = "StorageClass " + name
 	}
-	p.problem("The target has no %s. Choose one with --patch '{storage: {storageClassName: NAME}}'.", missing)
+	// Kubernetes binds a PVC to an existing volume of its class, even if there is no such StorageClass.
+	volumes, err := list[corev1.PersistentVolume](ctx, p.to.client, resource{"/api/v1", "persistentvolumes", true}, "")
+	if !p.mayRead("the PersistentVolumes, which must exist because there is no "+missing, err) {
+		return name
+	}
+	volumes = slices.DeleteFunc(volumes, func(one corev1.PersistentVolume) bool { return !p.mayBind(needs, &one) })
+	if int64(len(volumes)) < needs.Replicas {
+		p.problem("The target has no %s, and PersistentVolumes for %d of %d members. "+
+			"Choose a class with --patch '{storage: {storageClassName: NAME}}'.", missing, len(volumes), needs.Replicas)
+	}
 	return name
+}
+
+// mayBind is also true for a volume that the target has already, from an interrupted move or an earlier one.
+func (p *movePlanner) mayBind(needs memberNeeds, volume *corev1.PersistentVolume) bool {
+	pvc, phase := volume.Spec.ClaimRef, volume.Status.Phase
+	return volume.Spec.StorageClassName == needs.Storage.StorageClassName && volume.Spec.Capacity.Storage().Cmp(needs.Storage.Size) >= 0 &&
+		(phase == corev1.VolumeAvailable || phase == corev1.VolumeBound) &&
+		(pvc == nil || (pvc.Namespace == p.to.namespace && strings.HasPrefix(pvc.Name, p.name+"-")))
 }
 
 func (p *movePlanner) checkQuotas(ctx context.Context, needs memberNeeds, class string) {

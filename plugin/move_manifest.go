@@ -101,7 +101,21 @@ func (m *move) targetManifest(source map[string]any, plan *movePlan) (*unstructu
 		return nil, fmt.Errorf("--patch must be fields of the spec, as YAML or JSON: %w", err)
 	}
 	mergePatch(spec, patch)
+	if m.to.namespace != m.from.namespace && admitsOwnNamespace(spec) {
+		plan.note("The target's networkPolicy admits clients in its own namespace, which is now %s. If clients stay in %s, "+
+			"add {namespaces: {kubernetes.io/metadata.name: %[2]s}} to spec.networkPolicy.clients with --patch.", m.to.namespace, m.from.namespace)
+	}
 	return manifest, nil
+}
+
+// admitsOwnNamespace is true if the meaning of spec.networkPolicy depends on the cluster's namespace.
+func admitsOwnNamespace(spec map[string]any) bool {
+	clients, _ := mapAt(spec, "networkPolicy")["clients"].([]any)
+	isLocal := func(client any) bool {
+		fields, _ := client.(map[string]any)
+		return textAt(fields, "cidr") == "" && len(mapAt(fields, "namespaces")) == 0
+	}
+	return textAt(spec, "networkPolicy", "enabled") == "true" && (len(clients) == 0 || slices.ContainsFunc(clients, isLocal))
 }
 
 // mergePatch follows RFC 7386.

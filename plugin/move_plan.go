@@ -138,8 +138,7 @@ func (p *movePlanner) addCluster(ctx context.Context, manifest *unstructured.Uns
 	}
 	p.copies = append(p.copies, one)
 	if p.unrelated != nil {
-		p.problem("The target has another EtcdCluster %s. If it is a trial or no longer needed: kubectl %s delete etcdcluster %[1]s",
-			p.name, p.to.flags())
+		p.problem("The target has another EtcdCluster %s. If it is a trial or no longer needed: %s", p.name, p.to.deleteCommand(p.unrelated))
 	}
 	if p.lacksNamespace {
 		return

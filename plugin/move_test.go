@@ -86,6 +86,63 @@ func TestRoomIsCountedOnlyOnNodesThatMembersMayUse(t *testing.T) {
 	a.run(moveThere, 0, "Not checked, because you may not read it at the target: the room on the nodes")
 }
 
+func TestAMoveAcceptsAClassThatOnlyPersistentVolumesHave(t *testing.T) {
+	all := newFakeSites(t)
+	a, b := all.a, all.b
+	a.patch("etcdclusters/c", "spec: {storage: {size: 8Gi, storageClassName: local}}")
+	for name, fields := range map[string]string{
+		"free": "{}", "ours": "{spec: {claimRef: {namespace: db, name: c-1-data}}, status: {phase: Bound}}",
+		"taken": "{spec: {claimRef: {namespace: db, name: other}}}", "small": "spec: {capacity: {storage: 1Gi}}",
+		"released": "{spec: {claimRef: {namespace: db, name: c-2-data}}, status: {phase: Released}}", "slow": "spec: {storageClassName: slow}",
+	} {
+		b.patch("persistentvolumes/"+name, "{spec: {storageClassName: local, capacity: {storage: 8Gi}}, status: {phase: Available}}")
+		b.patch("persistentvolumes/"+name, fields)
+	}
+	a.run(moveThere, 1, "no StorageClass local", "PersistentVolumes for 2 of 3 members")
+	b.patch("persistentvolumes/small", "spec: {capacity: {storage: 10Gi}}")
+	a.run(moveThere+" --dry-run", 0)
+	b.failures["persistentvolumes"] = http.StatusForbidden
+	a.run(moveThere+" --dry-run", 0, "Not checked", "PersistentVolumes")
+}
+
+func TestAMoveToAnotherNamespaceWarnsOfClientsThatTheNetworkPolicyLeavesBehind(t *testing.T) {
+	const inDB = "{namespaces: {kubernetes.io/metadata.name: db}}"
+	for policy, warns := range map[string]bool{
+		"{enabled: true}": true, "{enabled: true, clients: [{cidr: 10.0.0.0/8}, {pods: {app: shop}, namespaces: {}}]}": true,
+		"{enabled: false}": false, "{enabled: true, clients: [{cidr: 10.0.0.0/8}, " + inDB + "]}": false,
+	} {
+		for _, namespace := range []string{"db", "shop"} {
+			m, plan := &move{}, &movePlan{}
+			m.from.client, m.to.client = &client{namespace: "db"}, &client{namespace: namespace}
+			m.source, m.patch = &cluster{}, "networkPolicy: "+policy
+			if _, err := m.targetManifest(map[string]any{"spec": map[string]any{}}, plan); err != nil {
+				t.Fatal(err)
+			}
+			if notes := strings.Join(plan.notes, "\n"); strings.Contains(notes, inDB) != (warns && namespace != "db") {
+				t.Error(policy, namespace, notes)
+			}
+		}
+	}
+}
+
+// The API server refuses to delete a cluster with deletionProtection.
+func TestThePrintedDeletionsTurnOffDeletionProtectionFirst(t *testing.T) {
+	commands := func(flags string) string {
+		return "kubectl " + flags + ` patch etcdcluster c --type merge -p '{"spec":{"deletionProtection":false}}' && kubectl ` +
+			flags + " delete etcdcluster c"
+	}
+	all := newFakeSites(t)
+	all.b.patch("etcdclusters/c", "{spec: {deletionProtection: true}, status: "+servingStatus+"}")
+	all.a.run(moveThere, 1, commands("-n db --context b"))
+	delete(all.b.objects, "etcdclusters/c")
+	stopAfterTheOffer(all)
+	all.a.reactions = []func(){func() { all.b.isSlow = false }}
+	all.a.run(moveThere+" --abort", 1, commands("-n db --context b"))
+	all.a.run(moveThere, 0, commands("-n db"))
+	all.a.patch("etcdclusters/c", "spec: {deletionProtection: false}")
+	all.a.run(moveThere, 0, "To delete it: kubectl -n db delete etcdcluster c")
+}
+
 func TestTheSourceKeepsServingIfTheTargetCannotTakeOver(t *testing.T) {
 	for message, spoil := range map[string]func(a, b *fakeSite){
 		"namespace db needs an operator of 0.6":  func(a, _ *fakeSite) { a.isOld = true },

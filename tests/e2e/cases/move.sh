@@ -47,6 +47,7 @@ apply_encrypted_store
 page trial
 kn wait etcdusers --all --for=condition=Ready --timeout=3m >/dev/null
 ectl orders --user "app:$(secret_value app-connection password)" put /trial x >/dev/null
+patch_orders '{"deletionProtection": true}'  # as a copy of a production cluster has
 kn create quota small --hard=requests.storage=1Gi >/dev/null
 refuses "a move onto the trial" 'another EtcdCluster orders' "${MOVE[@]}"
 page end_trial
