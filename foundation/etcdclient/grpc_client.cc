@@ -34,7 +34,7 @@ constexpr const char* kApiVersion = "3.6.0";
 // errors concern the connection.
 bool FromServer(const Error& error) {
   return error.code != Code::kUnavailable || error.message.starts_with("etcdserver: ") ||
-         IsFromUnfitMember(error);
+         error.message.starts_with("quorate: ") || IsFromUnfitMember(error);
 }
 
 Error TimedOut(const Error& last) {

@@ -122,6 +122,8 @@ TEST_F(ClosingTest, WritesEndAtOneRevisionAndStayEndedAcrossRestarts) {
   EXPECT_EQ(acknowledged_, closed);
   EXPECT_EQ(Ctl({"alarm", "list"}) + Ctl({"alarm", "disarm"}), "");
   EXPECT_THAT(Ctl({"role", "add", "r"}), HasSubstr(kClosedText));
+  EXPECT_THAT(Ctl({"put", "k", "v"}),
+              testing::AllOf(HasSubstr(kClosedText), Not(HasSubstr("may or may not"))));
   EXPECT_EQ(Ctl({"role", "list"}), "");
   members_.Terminate("a");
   members_.Kill("b");
