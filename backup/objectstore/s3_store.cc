@@ -9,6 +9,7 @@
 #include "backup/objectstore/part_buffer.h"
 #include "backup/objectstore/s3_dialect.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/s3_versions.h"
 #include "backup/objectstore/store_http.h"
 #include "backup/objectstore/xml_element.h"
 #include "foundation/base/content_md5.h"
@@ -136,7 +137,7 @@ class S3Upload final : public Upload {
   std::vector<Part> parts_;
 };
 
-class S3Store final : public PagedStore {
+class S3Store final : public PagedStore, public VersionedStore {
  public:
   S3Store(S3Options options, std::unique_ptr<StoreHttp> http)
       : PagedStore(options.prefix), options_(std::move(options)), http_(std::move(http)) {}
@@ -208,6 +209,14 @@ class S3Store final : public PagedStore {
   void WaitBy(const Wait& wait) override { http_->WaitBy(wait); }
   std::optional<std::chrono::seconds> ClockAhead() const override { return http_->ClockAhead(); }
 
+  Result<bool> HasVersioning() const override { return versions_.HasVersioning(); }
+  Status ScanVersions(const VersionQuery& query, const VersionVisitor& visit) const override {
+    return versions_.ScanVersions(query, visit);
+  }
+  Status Undelete(const std::vector<VersionedObject>& objects) override {
+    return versions_.Undelete(objects);
+  }
+
  private:
   Result<Page> ReadPage(const PageQuery& query) override {
     StoreRequest request{.address = query.address};
@@ -272,6 +281,7 @@ class S3Store final : public PagedStore {
 
   S3Options options_;
   std::unique_ptr<StoreHttp> http_;
+  const S3Versions versions_{*http_, options_};
 };
 
 // All these texts become parts of a URL or a header, where a line break would add another header.

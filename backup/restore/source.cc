@@ -7,6 +7,7 @@
 #include "backup/contract/failure.h"
 #include "backup/legacy/stop_guesses.h"
 #include "backup/restore/confirm_damage.h"
+#include "backup/snapshot/deleted_backups.h"
 #include "backup/snapshot/object_names.h"
 #include "foundation/base/strings.h"
 
@@ -67,9 +68,20 @@ Status CheckLatestOfName(objectstore::ObjectStore& store, const snapshot::Entry&
       strings::Join(choices, " or "));
 }
 
+// The error for `latest` has the advice already.
+Result<snapshot::Entry> FindOrAdvise(objectstore::ObjectStore& store, const std::string& location) {
+  auto entry = snapshot::Find(store, location);
+  if (entry.ok() || entry.error().code != Code::kNotFound || !snapshot::TimeInName(location))
+    return entry;
+  Error error = entry.error();
+  if (const auto advice = snapshot::AdviseUndelete(store, location))
+    error.message += "; " + *advice;
+  return error;
+}
+
 Result<Source> OpenBackup(objectstore::ObjectStore& store, const std::string& location,
                           const SourceOptions& options) {
-  snapshot::Entry entry = TRY(snapshot::Find(store, location));
+  snapshot::Entry entry = TRY(FindOrAdvise(store, location));
   if (entry.newer_is_damaged)
     return failure::Damaged(entry.doubt + "; to use the older backup, specify " + entry.location);
   TRY(CheckLatestOfName(store, entry, location, options.query.now));

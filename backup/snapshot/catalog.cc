@@ -10,6 +10,7 @@
 #include "backup/contract/failure.h"
 #include "backup/objectstore/instant.h"
 #include "backup/retention/retention.h"
+#include "backup/snapshot/deleted_backups.h"
 #include "backup/snapshot/earlier_cluster.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/recency.h"
@@ -252,8 +253,9 @@ Error DamagedBackup(const objectstore::ObjectStore& store, const Entry& entry,
 }
 
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {
-  return failure::NotFound("no complete backup below " + store.AddressOf(folder) +
-                           "; \"backup list\" shows the folders that contain backups");
+  return failure::NotFound("no complete backup below " + store.AddressOf(folder) + "; " +
+                           AdviseUndelete(store, folder)
+                               .value_or("\"backup list\" shows the folders that contain backups"));
 }
 
 void BackupCollector::Add(const objectstore::ObjectInfo& object) {

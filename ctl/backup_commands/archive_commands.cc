@@ -15,6 +15,7 @@
 #include "backup/contract/resolution.h"
 #include "ctl/backup_commands/archive_status_server.h"
 #include "ctl/backup_commands/second_store.h"
+#include "ctl/backup_commands/undelete_command.h"
 #include "ctl/output/format.h"
 #include "ctl/output/table.h"
 
@@ -263,7 +264,10 @@ cli::Exit ListRanges(cli::Session& session, const BackupFlags& flags) {
     if (!entry.problem.empty()) session.err() << backup::snapshot::ErrorOf(entry).message << "\n";
   }
   const auto ranges = backup::archive::FindRecoveryRanges(*contents);
-  if (ranges.empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
+  if (ranges.empty()) {
+    session.err() << "no complete backup in " << flags.store.store << "\n";
+    NoteDeletedBackups(session, **store, FolderOf(flags));
+  }
   for (const backup::archive::RecoveryRange& range : ranges) {
     for (const backup::archive::UntimedSpan& span : range.untimed) {
       session.err() << range.folder << ": the archiver was not running from "

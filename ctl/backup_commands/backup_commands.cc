@@ -17,6 +17,7 @@
 #include "ctl/backup_commands/closing_commands.h"
 #include "ctl/backup_commands/commands.h"
 #include "ctl/backup_commands/restore_source.h"
+#include "ctl/backup_commands/undelete_command.h"
 #include "ctl/cli/progress_line.h"
 #include "ctl/output/format.h"
 #include "ctl/output/go_json.h"
@@ -173,7 +174,10 @@ cli::Exit ListBackups(cli::Session& session, const BackupFlags& flags) {
   if (!store.ok()) return run.Failed(store.error());
   const auto entries = backup::snapshot::List(**store, FolderOf(flags));
   if (!entries.ok()) return run.Failed(entries.error());
-  if (entries->empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
+  if (entries->empty()) {
+    session.err() << "no complete backup in " << flags.store.store << "\n";
+    NoteDeletedBackups(session, **store, FolderOf(flags));
+  }
   return session.Show(PrintEntries(session.style(), *entries));
 }
 
@@ -374,7 +378,8 @@ cli::Command BackupCommands() {
       DeleteBackupCommand(flags),  RetainCommand(flags),      ArchiveCommand(flags),
       ResolveCommand(flags),       RangesCommand(flags),      ChangesCommand(flags),
       BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags),
-      SaveManifestsCommand(flags), CloseCommand(flags),       HandoverCommand(flags)};
+      SaveManifestsCommand(flags), CloseCommand(flags),       HandoverCommand(flags),
+      UndeleteCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

@@ -6,6 +6,7 @@
 #include "backup/restore/handover.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/restore_source.h"
+#include "ctl/backup_commands/undelete_command.h"
 #include "ctl/output/table.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/strings.h"
@@ -87,6 +88,8 @@ Result<std::string> PrintResolution(BackupRun& run, cli::Session& session, const
         ResolutionJson(*store, answer, target, KeysOf(session, flags), options.keys.sealed_only()));
   } else {
     session.out() << ResolutionTable(resolved.resolution);
+    if (resolved.resolution.points.empty() && resolved.resolution.newest_revision == 0)
+      NoteDeletedBackups(session, *store, folder);
   }
   return backup_contract::FormatResolution(resolved.resolution);
 }

@@ -135,6 +135,7 @@ nav:
       - Recover from volumes: troubleshoot/recover-from-volumes.md
       - Deleted cluster: troubleshoot/deleted-cluster.md
       - Deleted namespace: troubleshoot/deleted-namespace.md
+      - Deleted backups: troubleshoot/deleted-backups.md
       - Recover into a new Kubernetes: troubleshoot/new-kubernetes.md
       - Backup alerts: troubleshoot/backup-alerts.md
       - Data corruption: troubleshoot/data-corruption.md
