@@ -280,20 +280,6 @@ cli::Exit ListRanges(cli::Session& session, const BackupFlags& flags) {
   return reported.code != 0 ? reported : session.Show(PrintRanges(session.style(), ranges));
 }
 
-cli::Exit PrintCatalog(cli::Session& session, const BackupFlags& flags) {
-  BackupRun run(session, flags);
-  const auto store = run.OpenStore();
-  if (!store.ok()) return run.Failed(store.error());
-  backup::archive::QueryOptions query;
-  if (flags.keys.given())
-    query.is_usable =
-        backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
-  const auto contents = backup::archive::ReadCatalog(**store, FolderOf(flags), query);
-  if (!contents.ok()) return run.Failed(contents.error());
-  session.out() << backup::archive::CatalogJson(WithInheritedHistory(*contents, run.Now()));
-  return run.Done(backup::snapshot::SuccessReport("", {}));
-}
-
 }  // namespace
 
 backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags) {
@@ -334,18 +320,6 @@ cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
       "copy the base backups there.";
   archive.run = [flags, own](cli::Session& s) { return Archive(s, *flags, *own); };
   return archive;
-}
-
-cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command catalog{.name = backup_contract::kCatalogCommand,
-                       .arguments = "[folder]",
-                       .summary = "Prints all backups and recovery ranges as one line of JSON",
-                       .words = &flags->words};
-  catalog.details =
-      "It checks encryption keys only if they are given. `kubectl quorate backups` runs it in a "
-      "pod.";
-  catalog.run = [flags](cli::Session& s) { return PrintCatalog(s, *flags); };
-  return catalog;
 }
 
 cli::Command RangesCommand(const std::shared_ptr<BackupFlags>& flags) {

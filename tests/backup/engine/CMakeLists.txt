@@ -10,7 +10,7 @@ quorate_test(backup_faults APART SOURCES store_faults_test.cc in_process_member.
   USES backup_snapshot apply snapshot storage mvcc wal sim test_peers backup_restore LABELS conformance TIMEOUT 120)
 quorate_test(backup_handover SOURCES handover_records_test.cc handover_test.cc model_cluster.cc
   USES backup_snapshot bolt mvcc sim test_peers backup_restore ctl_backup_commands LABELS unit)
-quorate_test(backup_undelete SOURCES undelete_test.cc backup_world.cc model_cluster.cc
+quorate_test(backup_undelete SOURCES undelete_test.cc unreadable_folders_test.cc backup_world.cc model_cluster.cc
   USES backup_snapshot bolt mvcc sim test_peers backup_restore ctl_backup_commands LABELS unit)
 quorate_test(backup_locked_bucket APART SOURCES locked_bucket_test.cc USES base test_peers LABELS conformance TIMEOUT 300 COST 15)
 add_dependencies(backup_locked_bucket_test quoratectl)

@@ -124,6 +124,7 @@ TEST_F(LockedBucketTest, EveryArchivedWriteIsRestoredAfterAllObjectsWereDeleted)
   for (const Words& words :
        {Words{"verify", "db", "--newest"}, {"verify", "db/latest"}, {"verify", base}})
     EXPECT_THAT(Backup(words, 1), AllOf(HasSubstr("BackupNotFound"), HasSubstr("undelete db")));
+  EXPECT_THAT(Backup({"catalog"}), HasSubstr(R"("deletedBackups":true)"));
   EXPECT_THAT(Backup({"list", "d"}), Not(HasSubstr("undelete")));
   EXPECT_THAT(Backup({"undelete", "d"}), testing::StartsWith("0 objects undeleted"));
   EXPECT_THAT(Backup({"undelete", "--dry-run", "-w", "json"}),
