@@ -12,6 +12,7 @@
 #include "backup/retention/retention.h"
 #include "backup/snapshot/deleted_backups.h"
 #include "backup/snapshot/earlier_cluster.h"
+#include "backup/snapshot/keep_marker.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/recency.h"
 #include "backup/snapshot/write_once.h"
@@ -409,6 +410,7 @@ Status Delete(objectstore::ObjectStore& store, const std::string& location) {
   TRY(store.Delete(manifest));
   TRY(store.Delete(snapshot));
   ClearDamage(store, FolderAbove(location), location);
+  ClearKeepMarker(store, location);
   return {};
 }
 

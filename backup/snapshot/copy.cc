@@ -7,6 +7,7 @@
 
 #include "backup/contract/contract.h"
 #include "backup/contract/failure.h"
+#include "backup/snapshot/keep_marker.h"
 #include "backup/snapshot/timeline.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
@@ -91,6 +92,7 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const std::string description = entry.location + "/" + std::string(kManifestName);
   const std::string manifest = TRY(objectstore::GetComplete(from, description, kManifestBytesMax));
   TRY(CopyRecords(from, FolderAbove(entry.location), to));
+  if (entry.manifest.owner) TRY(CopyKeepMarker(from, entry.location, to));
   if (TRY(IsComplete(to, entry.location, manifest))) return Copied::kWasComplete;
   const bool had = TRY(Has(to, key, entry.manifest, limiter));
   if (!had) TRY(Send(from, entry, key, to, limiter, watcher));

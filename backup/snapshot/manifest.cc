@@ -1,5 +1,6 @@
 #include "backup/snapshot/manifest.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "backup/codec/hex_text.h"
@@ -26,6 +27,10 @@ Error NotAManifest(const std::string& why) {
 const Json& PartOf(const Json& json, const char* name, const Json& missing) {
   const auto found = json.find(name);
   return found == json.end() ? missing : *found;
+}
+
+bool IsFlatObject(const Json& json) {
+  return json.is_object() && std::ranges::all_of(json, &Json::is_primitive);
 }
 
 void ReadHashes(const Json& hashes, Manifest& manifest) {
@@ -93,6 +98,8 @@ Manifest FromJson(const Json& json) {
   manifest.timeline = json.value("timeline", "");
   manifest.returns_to = json.value("returnsTo", "");
   manifest.without_leader = json.value("withoutLeader", false);
+  if (const Json& owner = PartOf(json, "owner", nothing); IsFlatObject(owner))
+    manifest.owner = backup_contract::ParseOwner(DumpJson(owner));
   manifest.cluster_id = cluster.value("id", "");
   manifest.name_space = cluster.value("namespace", "");
   manifest.cluster_name = cluster.value("name", "");
@@ -183,6 +190,7 @@ Json OpenPart(const Manifest& manifest) {
   if (!manifest.timeline.empty()) json["timeline"] = manifest.timeline;
   if (!manifest.returns_to.empty()) json["returnsTo"] = manifest.returns_to;
   if (manifest.without_leader) json["withoutLeader"] = true;
+  if (manifest.owner) json["owner"] = ParseOrderedJson(FormatOwner(*manifest.owner)).value();
   Json& snapshot = json["snapshot"];
   if (!manifest.encrypted()) snapshot["databaseSha256"] = manifest.database_sha256;
   if (manifest.last_revision != 0) snapshot["lastRevision"] = manifest.last_revision;

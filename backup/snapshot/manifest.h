@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "backup/codec/seal.h"
+#include "backup/contract/backup_owner.h"
 #include "backup/offline/completeness.h"
 #include "backup/offline/inventory.h"
 #include "foundation/base/result.h"
@@ -69,7 +70,8 @@ struct Manifest {
   // The key that an encrypted backup needs, as in SealKey; empty for other backups.
   std::string key;
   std::string key_id;
-  std::string sealed;  // the sealed part, hexadecimal
+  std::string sealed;                                 // the sealed part, hexadecimal
+  std::optional<backup_contract::BackupOwner> owner;  // only from an operator of 0.7 or later
 
   // The revision that a restore of the backup alone has. Reports and comparisons use this one.
   std::int64_t last() const { return last_revision > revision ? last_revision : revision; }

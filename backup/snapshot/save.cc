@@ -114,6 +114,7 @@ Manifest DescribeSource(const Source& source, const SaveOptions& options) {
   manifest.tool = options.tool;
   manifest.without_leader = source.status.leader() == 0;
   manifest.returns_to = options.returns_to;
+  manifest.owner = options.owner;
   if (options.key.has_value()) {
     manifest.key = options.key->name;
     manifest.key_id = options.key->Id();

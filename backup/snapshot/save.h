@@ -80,6 +80,7 @@ struct SaveOptions {
   bool is_final = false;
   backup_contract::FolderOrigin origin{};  // recorded like the timelines
   std::string handover{};                  // of a final backup; its name must be unused
+  std::optional<backup_contract::BackupOwner> owner{};  // for the manifest
 };
 
 struct Saved {

@@ -12,10 +12,12 @@
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/earlier_cluster.h"
+#include "backup/snapshot/keep_marker.h"
 #include "ctl/backup_commands/archive_commands.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/closing_commands.h"
 #include "ctl/backup_commands/commands.h"
+#include "ctl/backup_commands/owner_commands.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/backup_commands/undelete_command.h"
 #include "ctl/cli/progress_line.h"
@@ -206,6 +208,14 @@ cli::Exit DeleteBackup(cli::Session& session, const BackupFlags& flags) {
     return run.Failed(backup::failure::BadArguments(
         "delete needs the exact LOCATION of a backup, as printed by \"backup list\""));
   }
+  if (run.Variable(backup_contract::kSpareKeptVariable) == "true") {
+    const auto is_kept = backup::snapshot::IsKept(**store, *location);
+    if (!is_kept.ok()) return run.Failed(is_kept.error());
+    if (*is_kept) {
+      session.out() << "Backup " << *location << " is marked as kept, and stays\n";
+      return run.Done(backup::snapshot::SuccessReport("", {}));
+    }
+  }
   const Status deleted = backup::snapshot::Delete(**store, *location);
   if (!deleted.ok()) return run.Failed(deleted.error());
   session.out() << "Backup " << *location << " deleted\n";
@@ -300,6 +310,7 @@ cli::Command SaveCommand(const std::shared_ptr<BackupFlags>& flags) {
     const BackupRun run(s, *flags);
     flags->save.is_final = run.Variable(backup_contract::kFinalVariable) == "true";
     flags->save.handover = run.Variable(backup_contract::kHandoverVariable);
+    flags->save.owner = backup_contract::ParseOwner(run.Variable(backup_contract::kOwnerVariable));
     flags->store.fails_fast = flags->save.is_final;
     return SaveBackup(s, *flags);
   };
@@ -378,8 +389,8 @@ cli::Command BackupCommands() {
       DeleteBackupCommand(flags),  RetainCommand(flags),      ArchiveCommand(flags),
       ResolveCommand(flags),       RangesCommand(flags),      ChangesCommand(flags),
       BackupTopCommand(flags),     CheckStoreCommand(flags),  CatalogCommand(flags),
-      SaveManifestsCommand(flags), CloseCommand(flags),       HandoverCommand(flags),
-      UndeleteCommand(flags)};
+      SaveManifestsCommand(flags), UntrackedCommand(flags),   KeepCommand(flags),
+      CloseCommand(flags),         HandoverCommand(flags),    UndeleteCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

@@ -4,7 +4,7 @@ quorate_test(backup_databases SOURCES direct_restore_test.cc inventory_test.cc r
   USES backup_snapshot apply snapshot storage mvcc wal sim test_peers backup_restore LABELS unit)
 quorate_test(backup_histories SOURCES archiver_faults_test.cc backup_world.cc fork_search_test.cc histories_test.cc
     model_cluster.cc lineage_test.cc long_archive_test.cc missing_keys_test.cc position_test.cc resolver_test.cc
-    origin_test.cc store_errors_test.cc timelines_test.cc
+    origin_test.cc store_errors_test.cc timelines_test.cc untracked_test.cc
   USES backup_snapshot bolt mvcc sim test_peers backup_restore ctl_backup_commands LABELS unit COST 40)
 quorate_test(backup_faults APART SOURCES store_faults_test.cc in_process_member.cc
   USES backup_snapshot apply snapshot storage mvcc wal sim test_peers backup_restore LABELS conformance TIMEOUT 120)
