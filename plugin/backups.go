@@ -69,6 +69,9 @@ func noBackupsIn(whole catalog, storeName, folder string) string {
 	if folders := foldersOf(whole.Ranges); len(folders) > 0 {
 		text += "; it has backups in " + strings.Join(folders, ", ")
 	}
+	if whole.DeletedBackups {
+		text += "; its bucket has deleted backups, which quoratectl backup undelete brings back"
+	}
 	return text
 }
 

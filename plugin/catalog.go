@@ -37,10 +37,11 @@ type storedRestore struct {
 
 // catalog is the output of `quoratectl backup catalog`.
 type catalog struct {
-	Backups  []storedBackup  `json:"backups"`
-	Ranges   []recoveryRange `json:"ranges"`
-	Restores []storedRestore `json:"restores,omitempty"` // since 0.6
-	version  string          // of the operator
+	Backups        []storedBackup  `json:"backups"`
+	Ranges         []recoveryRange `json:"ranges"`
+	Restores       []storedRestore `json:"restores,omitempty"`       // since 0.6
+	DeletedBackups bool            `json:"deletedBackups,omitempty"` // a versioned bucket has them behind delete markers
+	version        string          // of the operator
 }
 
 func isInFolder(location, folder string) bool {

@@ -23,12 +23,16 @@ func (c *cluster) offersEarlyUndo() bool {
 		!status.Conditions.isTrue("Stalled")
 }
 
-// loss never says 0: the operator can count only the revisions that a member or a store still knows.
+// loss says "nothing" only if the operator does. It can count only the revisions that a member or a store still knows.
 func (c choice) loss(now time.Time) string {
 	var since, count string
 	switch {
 	case c.Action == "Update":
 		return ""
+	case c.Loses == "Nothing":
+		return "nothing"
+	case c.Loses == "NothingKnown":
+		return "no known write"
 	case c.Action == "Reopen" && len(c.Risks) == 0:
 		return "no known write"
 	case c.Action == "Reopen":
@@ -86,7 +90,7 @@ func writeChoices(out io.Writer, all []choice) {
 		if one.Undoable {
 			undoable = "yes"
 		}
-		if one.Action == "Update" {
+		if one.Action == "Update" || one.Loses == "Nothing" {
 			undoable = ""
 		}
 		if one.Warning != "" {

@@ -259,6 +259,9 @@ func (s *session) checkBackup(ctx context.Context, c *client, from *store, o res
 }
 
 func noSourceIn(whole catalog, storeName, folder string) error {
+	if len(whole.Backups) == 0 && whole.DeletedBackups {
+		return errors.New(noBackupsIn(whole, storeName, ""))
+	}
 	if len(whole.Backups) == 0 {
 		return fmt.Errorf("EtcdBackupStore %s has no backups; check its bucket and prefix", storeName)
 	}

@@ -109,6 +109,9 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 	if status.ObservedGeneration != c.Metadata.Generation {
 		line("Note", "the operator has not seen the current spec yet")
 	}
+	line("Serving", describeService(c))
+	line("Backed up", describeBackedUp(c, now))
+	line("Next", nextCommand(c, pending))
 	line("Status", clusterState(c))
 	line("Writes", describeWrites(c))
 	line("Move", describeMove(c))
@@ -140,6 +143,9 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 		line("Restore time", fmt.Sprintf("%s, measured %s", time.Duration(b.RestoreSeconds)*time.Second, formatTime(b.LastVerifiedTime, now)))
 	}
 	line("Recovery window", describeRecoveryWindow(c, now))
+	if count := status.Backup.UnmanagedBackups; count > 0 {
+		line("Unmanaged", formatCount(count, "stored backup")+" without an EtcdBackup, which no retention deletes")
+	}
 	line("Certificates", describeCertificates(c, now))
 	for _, condition := range status.Conditions {
 		isWarning := condition.Status == metav1.ConditionTrue && !slices.Contains(routineConditions, condition.Type)

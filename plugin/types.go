@@ -36,21 +36,21 @@ type clusterOperation struct {
 
 type clusterBackups struct {
 	LastSuccessfulName, LastVerifiedName                          string
-	LastSuccessfulRevision, RestoreSeconds                        int64
+	LastSuccessfulRevision, RestoreSeconds, UnmanagedBackups      int64
 	ArchiveCurrent                                                bool
-	LastSuccessfulTime, LastVerifiedTime                          time.Time
+	LastSuccessfulTime, LastVerifiedTime, NewestRestorableTime    time.Time
 	FirstRecoverableTime, LatestRecoverableTime, LatestCopiedTime time.Time
 }
 
 // choice is one thing that the operator offers to do. It lists them with the least loss first.
 type choice struct {
-	ID, Action, Description, Warning, Member, Store, Path, Side string
-	Revision                                                    int64
-	Time                                                        time.Time
-	DiscardedRevisions                                          *int64 // nil if it is unknown
-	Risks                                                       []string
-	Undoable                                                    bool
-	isOtherCopy                                                 bool // it would replace the data of a cluster that serves
+	ID, Action, Description, Warning, Member, Store, Path, Side, Loses string
+	Revision                                                           int64
+	Time                                                               time.Time
+	DiscardedRevisions                                                 *int64 // nil if it is unknown
+	Risks                                                              []string
+	Undoable                                                           bool
+	isOtherCopy                                                        bool // it would replace the data of a cluster that serves
 }
 
 type cluster struct {
@@ -122,7 +122,8 @@ type clusterPosition struct {
 		Handover      string // once it is set, the cluster serves again only after an approval
 		Stored        bool   // the store has the closing
 	}
-	Received string // the handover with which the cluster got its data
+	Comparison struct{ HoldsClients bool }
+	Received   string // the handover with which the cluster got its data
 }
 
 func (c *cluster) position() clusterPosition {
@@ -130,6 +131,8 @@ func (c *cluster) position() clusterPosition {
 	_ = json.Unmarshal(c.Status.History, &history) // most clusters have none
 	return history.Position
 }
+
+func (c *cluster) holdsClients() bool { return c.position().Comparison.HoldsClients }
 
 func (c *cluster) hasFormed() bool {
 	return c.Status.ClusterID != "" || c.Metadata.Annotations["quorate.dev/cluster-id"] != "" || c.position().Received != ""
