@@ -1754,8 +1754,14 @@ spec:
                 deletion:  # cpp: value
                   title: DeletionSpec
                   type: object
-                  description: What happens before the members of a deleted cluster are stopped.
+                  description: What happens when the cluster or its EtcdBackups are deleted.
                   properties:
+                    protectBackups:
+                      type: boolean
+                      description: >-
+                        Whether deletionProtection also covers the backups. Then only retention deletes a stored backup,
+                        and a deleted EtcdBackup is created again. The default is true for a cluster that was created
+                        with release 0.7 or later.
                     backupStoreRef:  # cpp: unchecked
                       title: LocalRef
                       type: object
@@ -2047,6 +2053,16 @@ spec:
                         description: >-
                           How many revisions the plan discards, of those that a member or a backup store still knows.
                           After a loss, this is a lower bound. Unset if the number is unknown.
+                      loses:  # cpp: optional
+                        title: KnownLoss
+                        type: string
+                        description: >-
+                          Nothing: the plan keeps every acknowledged write. NothingKnown: it keeps every write that a
+                          member or a backup store still knows, but lost members may have had later ones. Unset
+                          otherwise.
+                        enum:
+                          - Nothing
+                          - NothingKnown
                       undoable:
                         type: boolean
                         description: Whether the cluster can go back afterwards.
@@ -2352,6 +2368,12 @@ spec:
                       format: date-time
                       description: >-
                         Every write up to this time can be restored, from the archive or from the newest usable backup.
+                    unmanagedBackups:
+                      type: integer
+                      format: int64
+                      description: >-
+                        How many backups of this name the stores have that no EtcdBackup describes, and that the
+                        operator never deletes. They are counted once a day.
                     archiveCurrent:
                       type: boolean
                       description: >-

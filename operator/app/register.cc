@@ -15,6 +15,7 @@
 #include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/cluster/cluster_stores.h"
 #include "operator/controllers/listing.h"
+#include "operator/model/backup_tracking.h"
 
 namespace quorate::op::app {
 namespace {
@@ -245,6 +246,24 @@ void RegisterStrandedPods(ControlLoops& loops, const Controllers& controllers) {
   });
 }
 
+void RegisterTracking(ControlLoops& loops, const Controllers& controllers) {
+  Controller& tracking = loops.AddController("tracking", controllers.tracking);
+  loops.Watch(resources::kEtcdClusters, "", tracking, Itself);
+  loops.Watch(resources::kPods, OwnSelector(), tracking, Labelled(model::kTrackedBackups));
+  loops.Watch(resources::kEtcdBackups, "", tracking, Named("/spec/clusterRef/name"));
+  loops.Watch(resources::kEtcdBackupSchedules, "", tracking, ScheduledClusters(loops.caches()));
+}
+
+void RegisterWaits(ControlLoops& loops, const Controllers& controllers) {
+  Controller& waits = loops.AddController("waiting", controllers.waits);
+  for (const kube::Resource& resource : controllers::kWaitingKinds) {
+    const bool is_pod = resource == resources::kPods;
+    loops.Watch(resource, is_pod ? OwnSelector() : "", waits, [resource](const Json& object) {
+      return std::vector{controllers::WaitReporter::KeyOf(resource, object)};
+    });
+  }
+}
+
 void RegisterAccess(ControlLoops& loops, const Controllers& controllers) {
   kube::Reader& cached = loops.caches();
   Controller& authentication = loops.AddController("authentication", controllers.authentication);
@@ -353,7 +372,9 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
   RegisterAccess(loops, controllers);
   RegisterErrands(loops, controllers);
   RegisterStrandedPods(loops, controllers);
+  RegisterTracking(loops, controllers);
   RegisterFleets(loops, cluster, controllers);
+  RegisterWaits(loops, controllers);
 }
 
 }  // namespace quorate::op::app

@@ -14,10 +14,12 @@
 #include "operator/controllers/backup/schedule_controller.h"
 #include "operator/controllers/backup/store_controller.h"
 #include "operator/controllers/backup/stranded_pod_controller.h"
+#include "operator/controllers/backup/tracking_controller.h"
 #include "operator/controllers/cluster/cluster_controller.h"
 #include "operator/controllers/fleet/fleet_controller.h"
 #include "operator/controllers/restore/restore_controller.h"
 #include "operator/controllers/task/task_controller.h"
+#include "operator/controllers/wait_reporter.h"
 #include "operator/runtime/control_loops.h"
 
 namespace quorate::op::app {
@@ -37,6 +39,8 @@ struct Controllers {
   controllers::backup::BaseBackupController& base_backup;
   controllers::backup::ManifestsController& manifests;
   controllers::backup::StrandedPodController& stranded_pod;
+  controllers::backup::TrackingController& tracking;
+  controllers::WaitReporter& waits;
 };
 
 void Register(runtime::ControlLoops& loops, const Controllers& controllers);

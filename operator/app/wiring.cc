@@ -59,11 +59,13 @@ struct AuthControllers {
   controllers::auth::UserController user;
 };
 
-// Those that work for backups, and have no custom resource of their own.
-struct BackupUpkeepControllers {
+// Those that have no custom resource of their own.
+struct UpkeepControllers {
   controllers::backup::BaseBackupController base_backup;
   controllers::backup::ManifestsController manifests;
   controllers::backup::StrandedPodController stranded_pod;
+  controllers::backup::TrackingController tracking;
+  controllers::WaitReporter waits;
 };
 
 // In the order of construction: each part borrows from those above it.
@@ -94,7 +96,7 @@ struct Wiring::Parts {
   controllers::task::TaskController task;
   AuthControllers auth;
   controllers::fleet::FleetController fleet;
-  BackupUpkeepControllers upkeep;
+  UpkeepControllers upkeep;
   runtime::Health health;
 };
 
@@ -132,11 +134,13 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
       fleet(context),
       upkeep{.base_backup{context, archive.reports()},
              .manifests = controllers::backup::ManifestsController(context),
-             .stranded_pod = controllers::backup::StrandedPodController(context)},
+             .stranded_pod = controllers::backup::StrandedPodController(context),
+             .tracking = controllers::backup::TrackingController(context),
+             .waits{loops.caches(), metrics}},
       health(metrics) {
   app::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
                         auth.authentication, auth.role, auth.user, fleet, upkeep.base_backup,
-                        upkeep.manifests, upkeep.stranded_pod});
+                        upkeep.manifests, upkeep.stranded_pod, upkeep.tracking, upkeep.waits});
   loops.AddChecks(health);
 }
 

@@ -6,6 +6,7 @@
 #include "backup/contract/contract.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/model/backup_tracking.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
@@ -124,9 +125,12 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     const bool record = schedule.spec.cluster_selector && served && DueTimeOf(run) == served;
     if (run.status.phase == api::BackupPhase::kFailed && !record)
       failed.push_back(ToRetentionBackup(run));
-    const bool ours = run.status.phase == api::BackupPhase::kCompleted &&
-                      api::HadUid(cluster, run.status.cluster_uid) &&
-                      run.spec.deletion_policy == api::Reclaim::kDelete;
+    const std::string& uid = run.status.cluster_uid;
+    const bool ours =
+        run.status.phase == api::BackupPhase::kCompleted &&
+        (api::HadUid(cluster, uid) ||
+         model::InheritedUids(cluster, run.spec.store_ref.name, runs).contains(uid)) &&
+        run.spec.deletion_policy == api::Reclaim::kDelete;
     if (!ours || MayBeOfOtherCopy(run, schedule, cluster, history.position)) continue;
     good.push_back(ToRetentionBackup(run));
     // Without test restores, a backup that counts as damaged would never expire.

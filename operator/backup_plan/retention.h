@@ -41,8 +41,9 @@ struct ExpiredRun {
 };
 
 // Returns the runs of a schedule that may be deleted; `runs` is the complete list for this cluster.
-// Nothing is deleted while the cluster is unavailable, and no backup of an earlier cluster with the
-// same name is. Those of its own earlier UIDs are kept while they may have writes that it lacks.
+// Nothing is deleted while the cluster is unavailable. The backups of an earlier cluster with the
+// same name count only if this one has taken its data, and not while they may have writes that it
+// lacks.
 std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
                                 const api::EtcdCluster& cluster,
                                 const std::vector<api::EtcdBackup>& runs,

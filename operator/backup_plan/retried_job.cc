@@ -54,6 +54,7 @@ JobDecision<Attempts> DecideJob(const RunInput& input, const RetryPolicy& policy
     if (!report) {
       const auto* running = std::get_if<JobRunning>(&input.pod);
       if (running != nullptr) job.message = running->problem;
+      if (const auto* blocked = std::get_if<JobBlocked>(&input.pod)) job.message = blocked->message;
       // No watch reports a pull Secret that is created late.
       if (running != nullptr && !running->started && !running->problem.empty())
         return {RunAction::kNothing, "", std::move(job), input.now + kBlockedPause};

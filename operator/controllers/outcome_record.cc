@@ -46,6 +46,12 @@ Status RecordOutcome(kube::Client& live, const kube::Resource& resource, const J
   return {};
 }
 
+Json WithOutcome(Json object) {
+  object["metadata"]["annotations"][kAnnotationOutcome] = OutcomeOf(object);
+  object.erase("status");
+  return object;
+}
+
 bool AwaitsOutcome(const Json& object) {
   return kube::Number(object, "/status/observedGeneration") <= 0 &&
          !kube::Annotation(object, kAnnotationOutcome).empty();

@@ -24,6 +24,9 @@ bool IsOutcomeRecorded(const kube::Json& object);
 // an error if the object is gone.
 Status RecordOutcome(kube::Client& live, const kube::Resource& resource, const kube::Json& object);
 
+// A new object that gets the status of `object` instead of running.
+kube::Json WithOutcome(kube::Json object);
+
 // Whether `object` has the annotation, but the operator has never written its status. It looks
 // pending then, although it may be finished.
 bool AwaitsOutcome(const kube::Json& object);

@@ -11,9 +11,9 @@ namespace quorate::op::kube {
 namespace {
 
 constexpr std::string_view kUndeclared = ": field not declared in schema";
-// Of EtcdCluster and EtcdRestore. The CRDs of 0.4 lack all of them.
+// The CRDs of 0.4 lack all of these.
 constexpr auto kDispensable = std::to_array<std::string_view>(
-    {"closedRevision", "createdWithLease", "images", "risks", "side"});
+    {"closedRevision", "createdWithLease", "images", "loses", "risks", "side", "unmanagedBackups"});
 
 // Turns `.status.members[name="a.b"].zone` into status, members, zone.
 std::vector<std::string> FieldNamesOf(std::string_view path) {

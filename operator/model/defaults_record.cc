@@ -39,6 +39,12 @@ bool HasThirdDefaults(const api::EtcdCluster& cluster) {
   return record != kFirstText && record != kSecondWithHistoryText && record != kSecondText;
 }
 
+bool HasFourthDefaults(const api::EtcdCluster& cluster) {
+  const History history = HistoryOf(cluster);
+  return history.position.origin.known() ||
+         (RecordedClusterId(cluster, history).empty() && history.last_restore.past.empty());
+}
+
 std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn) {
   std::string recorded = RecordedDefaults(cluster);
   if (!recorded.empty()) return recorded;

@@ -38,6 +38,11 @@ Defaults DefaultsOf(const api::EtcdCluster& cluster);
 // cluster-wide cert-manager issuer signs only the server certificate (trust.h).
 bool HasThirdDefaults(const api::EtcdCluster& cluster);
 
+// Whether the cluster was created by release 0.7.0 or later, or has not formed yet. Then
+// deletionProtection covers its backups. The origin of its folder says so: release 0.6 would take a
+// new value of the annotation for one that compacts the history.
+bool HasFourthDefaults(const api::EtcdCluster& cluster);
+
 // The annotation to write together with the cluster ID. `newborn` says that the cluster was just
 // bootstrapped, and did not take over existing data.
 std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn);

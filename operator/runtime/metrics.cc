@@ -6,6 +6,7 @@
 #include <prometheus/registry.h>
 #include <prometheus/text_serializer.h>
 
+#include <array>
 #include <map>
 #include <optional>
 #include <utility>
@@ -93,6 +94,11 @@ class ProcessMetrics {
   Gauge& started_;
 };
 
+struct WaitGauges {
+  Family<Gauge>& family;
+  std::map<std::array<std::string, 3>, Gauge*> by_object{};  // kind, namespace and name
+};
+
 struct Metrics::Impl {
   Registry registry;
   Family<Counter>& reconciles = MakeCounter(registry, "controller_runtime_reconcile_total",
@@ -125,6 +131,9 @@ struct Metrics::Impl {
                   "Number of reconcile steps taken for clusters, by kind and outcome");
   Family<Gauge>& conditions = MakeGauge(registry, "quorate_operator_cluster_condition",
                                         "Condition of a cluster: 1 true, 0 false, -1 unknown");
+  WaitGauges waits{
+      MakeGauge(registry, "quorate_operator_waiting",
+                "1 for each object that may be waiting for a person, with the reason")};
   Family<Gauge>& backup_scheduled =
       MakeGauge(registry, "quorate_operator_backup_scheduled",
                 "1 for each cluster that is not hibernating, once a scheduled backup has been due");
@@ -225,6 +234,21 @@ void Metrics::ForgetClusterCondition(std::string_view ns, std::string_view name,
   }
 }
 
+void Metrics::Waiting(std::string_view kind, std::string_view ns, std::string_view name,
+                      const std::optional<std::string>& reason) {
+  const MutexLock lock(impl_->mutex);
+  const std::array key = {std::string(kind), std::string(ns), std::string(name)};
+  WaitGauges& waits = impl_->waits;
+  const auto before = waits.by_object.extract(key);
+  Gauge* gauge = nullptr;
+  if (reason) {
+    gauge = waits.by_object[key] = &waits.family.Add(
+        {{"kind", key[0]}, {"namespace", key[1]}, {"name", key[2]}, {"reason", *reason}});
+    gauge->Set(1);
+  }
+  if (before && before.mapped() != gauge) waits.family.Remove(before.mapped());
+}
+
 void Metrics::ClusterBackups(std::string_view ns, std::string_view name,
                              const BackupFigures& figures) {
   const MutexLock lock(impl_->mutex);
@@ -254,6 +278,7 @@ void Metrics::ClusterBackups(std::string_view ns, std::string_view name,
 }
 
 void Metrics::ForgetCluster(std::string_view ns, std::string_view name) {
+  Waiting("EtcdCluster", ns, name, std::nullopt);
   const MutexLock lock(impl_->mutex);
   const std::pair<std::string, std::string> key{ns, name};
   if (const auto it = impl_->clusters.find(key); it != impl_->clusters.end()) {

@@ -55,6 +55,9 @@ class Metrics {
                         double value);
   void ForgetClusterCondition(std::string_view ns, std::string_view name,
                               std::string_view condition);
+  // Says why an object waits for a person; nullopt: it does not, or it is gone.
+  void Waiting(std::string_view kind, std::string_view ns, std::string_view name,
+               const std::optional<std::string>& reason);
   void ClusterBackups(std::string_view ns, std::string_view name, const BackupFigures& figures);
   void ForgetCluster(std::string_view ns, std::string_view name);
   // Names the program; call once. Each Render() calls `process` in its own thread.

@@ -61,7 +61,7 @@ if grep -qx '      - etcd' "$WORK/openshift"; then fail "the name etcd is taken 
 
 if grep -q 'PrometheusRule' "$WORK/fixed"; then fail "alerts are rendered by default"; fi
 render --set metrics.rules.enabled=true --set metrics.rules.labels.release=prometheus --set metrics.rules.backupAgeHours=50 >"$WORK/rules"
-[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 19 ] || fail "metrics.rules does not render 19 alerts"
+[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 21 ] || fail "metrics.rules does not render 21 alerts"
 grep -q '    release: prometheus' "$WORK/rules" || fail "metrics.rules.labels do not reach the PrometheusRule"
 grep -q '> 180000$' "$WORK/rules" || fail "backupAgeHours does not reach its alert"
 grep -qF "'the archive of EtcdCluster {{ \$labels.namespace }}/{{ \$labels.name }} is behind'" "$WORK/rules" || fail "an alert names no cluster"

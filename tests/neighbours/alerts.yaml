@@ -35,6 +35,30 @@ tests:
           - {labels: '{alertname="QuorateOtherDataExists", name="empty"}', value: 1}
           - {labels: '{alertname="QuorateBackupFailed", name="failing"}', value: 1}
           - {labels: '{alertname="QuorateCertificatesNeedAttention", name="expiring"}', value: 1}
+  - name: whatever waits for a person fires within 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x20}
+      - {series: 'quorate_operator_waiting{name="pending", reason="NoProgress"}', values: _x2 1+0x18}
+      - {series: 'quorate_operator_waiting{name="changing", reason="Degraded"}', values: 1+0x6 stale}
+      - {series: 'quorate_operator_waiting{name="changing", reason="StepFailed"}', values: _x7 1+0x13}
+      - {series: 'quorate_operator_waiting{name="user", reason="RoleMissing"}', values: 1+0x20}
+      - {series: 'quorate_operator_waiting{name="repaired", reason="Degraded"}', values: 1+0x6 stale}
+      - {series: 'quorate_operator_waiting{name="manual", reason="Approval"}', values: 1+0x20}
+      - {series: 'quorate_operator_waiting{name="stalled", reason="Stalled"}', values: 1+0x20}
+      - {series: 'quorate_operator_cluster_condition{name="stalled", condition="Stalled"}', values: 1+0x20}
+      - {series: 'quorate_operator_waiting{name="lost", reason="QuorumLost"}', values: 1+0x20}
+      - {series: 'quorate_operator_cluster_condition{name="lost", condition="QuorumLost"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="QuorateNeedsAttention", name="pending"}', value: 1}
+          - {labels: '{alertname="QuorateNeedsAttention", name="changing"}', value: 1}
+          - {labels: '{alertname="QuorateNeedsAttention", name="user"}', value: 1}
+          - {labels: '{alertname="QuorateApprovalNeeded", name="manual"}', value: 1}
+          - {labels: '{alertname="QuorateClusterStalled", name="stalled"}', value: 1}
+          - {labels: '{alertname="QuorateQuorumLost", name="lost"}', value: 1}
   - name: ages of backups, counted from the time 0 of the test
     interval: 1m
     input_series:

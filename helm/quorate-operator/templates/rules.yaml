@@ -39,6 +39,23 @@ spec:
         runbook_url: {{ printf "%s/troubleshoot/index.md" $docs | quote }}
         summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is waiting for you'
         description: The operator cannot continue until you act. The cluster's Stalled condition says what to do.
+    - alert: QuorateNeedsAttention
+      # Without the reason, which can change during one fault. The reasons left out have their own alerts.
+      expr: max by (kind, namespace, name) (quorate_operator_waiting{reason!~"Approval|QuorumLost|Stalled"}) == 1
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/operate/monitoring.md#objects-that-wait" $docs | quote }}
+        summary: '{{`{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}`}} needs attention'
+        description: It is unhealthy or makes no progress. kubectl describe says why, and what to do.
+    - alert: QuorateApprovalNeeded
+      expr: max by (kind, namespace, name) (quorate_operator_waiting{reason="Approval"}) == 1
+      for: 10m
+      labels: {severity: info}
+      annotations:
+        runbook_url: {{ printf "%s/operate/kubectl-plugin.md#approving" $docs | quote }}
+        summary: '{{`{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}`}} is waiting for approval'
+        description: An update, a restore or a task does not start until you approve it.
     - alert: QuorateOtherDataExists
       expr: >-
         max by (namespace, name)

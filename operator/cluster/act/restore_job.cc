@@ -72,9 +72,7 @@ bool HasNamed(const Json& object, const char* list, const Json& name) {
                              [&](const Json& item) { return item.value("name", Json()) == name; });
 }
 
-// Without `all`, only the init containers that prepare the data volume are taken, such as one that
-// sets its owner.
-void AddSettingsOfMember(const Json& member, bool all, Json& pod) {
+void AddMetadataOfMember(const Json& member, bool all, Json& pod) {
   for (const char* map : {"labels", "annotations"}) {
     // The first of several pods that attract each other is scheduled only if it has their labels.
     const bool selects_itself = map == std::string_view("labels") &&
@@ -85,6 +83,11 @@ void AddSettingsOfMember(const Json& member, bool all, Json& pod) {
         pod["metadata"][map].emplace(key, value);
     }
   }
+}
+
+// Without `all`, only the init containers that prepare the data volume are taken, such as one that
+// sets its owner.
+void AddSettingsOfMember(const Json& member, bool all, Json& pod) {
   const Json& from = member["spec"];
   Json& spec = pod["spec"];
   for (const char* field : {"serviceAccountName", "automountServiceAccountToken", "hostNetwork"}) {
@@ -148,9 +151,7 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
   RunAsMember(desired.spec(), job);
   if (model::RestoredLoginOf(desired.cluster) != model::RestoredLogin::kUnchanged)
     RequireRootLogin(desired.cluster, job);
-  for (const char* field : {"affinity", "topologySpreadConstraints"}) {
-    if (member["spec"].contains(field)) job.placement[field] = member["spec"][field];
-  }
+  PlaceAsMember(member["spec"], job);
   if (second) {
     job.second_store = second->spec;
     job.second_store_after =
@@ -160,13 +161,9 @@ Json MakeRestorePod(const Context& context, const plan::CreatePod& step,
   Json pod = MakeJobPod(job, store);
   // A manifest that only restores may have what its pods need in the cluster's spec.pod alone.
   const bool is_untested = !IsInPlace(desired) && !source.is_store_reached;
+  AddMetadataOfMember(member, is_untested, pod);
   AddSettingsOfMember(member, is_untested && !pod["spec"].contains("serviceAccountName"), pod);
   Json& spec = pod["spec"];
-  // It needs the room that the member has left on its node.
-  for (const char* field : {"priorityClassName", "priority", "preemptionPolicy"}) {
-    spec.erase(field);
-    if (member["spec"].contains(field)) spec[field] = member["spec"][field];
-  }
   spec["restartPolicy"] = "OnFailure";
   spec.erase("activeDeadlineSeconds");  // it may wait for a handover
   spec["volumes"].push_back(

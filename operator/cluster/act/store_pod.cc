@@ -1,7 +1,9 @@
 #include "operator/cluster/act/store_pod.h"
 
 #include <algorithm>
+#include <array>
 
+#include "backup/contract/backup_owner.h"
 #include "backup/contract/contract.h"
 #include "backup/contract/resolution.h"
 #include "operator/api/json.h"
@@ -68,7 +70,8 @@ void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
 // a listing none. So they go on when the program that has the keys fails, or an old key is gone.
 api::BackupStoreSpec StoreFor(const std::string& command, api::BackupStoreSpec store) {
   if (command == contract::kCopyCommand || command == contract::kDeleteCommand ||
-      command == contract::kCatalogCommand) {
+      command == contract::kCatalogCommand || command == contract::kUntrackedCommand ||
+      command == contract::kKeepCommand) {
     store.encryption.reset();
   }
   if (command == contract::kCopyCommand) store.upload_limit = {};  // the second store's applies
@@ -121,15 +124,31 @@ void AddGroups(const Json& groups, Json& security_context) {
   }
 }
 
-void KeepPlacement(const Json& placement, Json& pod_spec) {
-  const Json groups = pod_spec.value("/securityContext/supplementalGroups"_json_pointer, Json());
-  for (const char* field : {"nodeName", "nodeSelector", "affinity", "tolerations", "schedulerName",
-                            "runtimeClassName", "topologySpreadConstraints", "securityContext"}) {
-    pod_spec.erase(field);
-    if (placement.contains(field)) pod_spec[field] = placement[field];
+// What a job runs, and how it reaches its store. Any other field says where and as whom a pod runs.
+constexpr auto kFieldsOfJob = std::to_array<std::string_view>(
+    {"containers", "initContainers", "volumes", "restartPolicy", "activeDeadlineSeconds",
+     "terminationGracePeriodSeconds", "enableServiceLinks", "imagePullSecrets",
+     "serviceAccountName", "automountServiceAccountToken", "hostNetwork", "hostAliases",
+     "dnsPolicy", "dnsConfig"});
+
+bool IsFieldOfJob(std::string_view field) {
+  return std::ranges::count(kFieldsOfJob, field) > 0;
+}
+
+Json OnMembersSpec(const JobSpec& job, const api::BackupStoreSpec& store, const Json& job_spec) {
+  Json spec = job.placement;
+  for (const auto& [field, value] : job_spec.items()) {
+    if (IsFieldOfJob(field)) spec[field] = value;
   }
-  AddGroups(groups, pod_spec["securityContext"]);
-  pod_spec["containers"][0]["securityContext"] = RestrictedContainer();
+  // A test runs beside the members, and must not displace other pods as they would.
+  if (!job.replaces_member && job_spec.contains("priorityClassName"))
+    spec["priorityClassName"] = job_spec["priorityClassName"];
+  Json& user = spec["securityContext"];
+  AddGroups(job_spec.value("/securityContext/supplementalGroups"_json_pointer, Json()), user);
+  // Only their owner can read new backups, until the kubelet gives them to the pod's fsGroup.
+  if (store.pvc) user.erase("fsGroupChangePolicy");
+  spec["containers"][0]["securityContext"] = *job.runs_as_member;
+  return spec;
 }
 
 }  // namespace
@@ -197,17 +216,28 @@ Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store) {
   if (job.connects_to) AddRootAccess(*job.connects_to, pod["spec"], container);
   pod["spec"]["containers"] = Json::array({std::move(container)});
   AddPodTemplate(store.spec, pod);
-  if (job.runs_as_member) KeepPlacement(job.placement, pod["spec"]);
+  if (job.runs_as_member) pod["spec"] = OnMembersSpec(job, store.spec, pod["spec"]);
   if (!archives) AddSecondStore(job, verb, pod["spec"], pod["spec"]["containers"][0]);
   return pod;
 }
 
 void RunAsMember(const api::ClusterSpec& spec, JobSpec& job) {
-  job.runs_as_member = true;
   job.placement["securityContext"]["fsGroupChangePolicy"] = "OnRootMismatch";
   const Json own = api::UsableMemberPodSpec(spec.pod.spec);
   if (const Json* user = kube::Find(own, "/securityContext"))
     api::MergePodSpec(job.placement, Json{{"securityContext", *user}});
+  Json& context = job.runs_as_member.emplace(RestrictedContainer());
+  for (const Json& container : own.value("containers", Json::array())) {
+    if (kube::Text(container, "/name") == "server")
+      context.merge_patch(container.value("securityContext", Json::object()));
+  }
+}
+
+void PlaceAsMember(const Json& member_spec, JobSpec& job) {
+  job.replaces_member = true;
+  for (const auto& [field, value] : member_spec.items()) {
+    if (!IsFieldOfJob(field)) job.placement[field] = value;
+  }
 }
 
 void RequireRootLogin(const api::EtcdCluster& cluster, JobSpec& job) {

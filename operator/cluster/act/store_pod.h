@@ -35,9 +35,11 @@ struct JobSpec {
   // operator/cluster/act/second_store.h.
   std::optional<api::BackupStoreSpec> second_store{};
   std::optional<api::Time> second_store_after{};
-  // Whether the nodes and the user of `placement` go before those of the store's spec.pod. A
-  // restore writes a member's volume, and its test has to reach the store in the same way.
-  bool runs_as_member = false;
+  // If set, the pod has the spec `placement` and its container this security context, and the
+  // store's spec.pod adds only what reaches the store. A restore writes a member's volume, and its
+  // test has to reach the store in the same way.
+  std::optional<kube::Json> runs_as_member{};
+  bool replaces_member = false;              // see PlaceAsMember()
   std::optional<std::string> root_secret{};  // whose password a restore sets or checks
 };
 
@@ -51,6 +53,8 @@ kube::Json MakeJobPod(const JobSpec& job, const api::EtcdBackupStore& store);
 
 // Sets JobSpec::runs_as_member, for members with this spec.
 void RunAsMember(const api::ClusterSpec& spec, JobSpec& job);
+// Adds all of a member's pod spec to JobSpec::placement, except what a job has of its own.
+void PlaceAsMember(const kube::Json& member_spec, JobSpec& job);
 
 // Makes a restore or its test fail if the operator could not log in to the restored cluster, unless
 // the restore can set root's password. A quoratectl of 0.6 only tests, and older ones ignore this.

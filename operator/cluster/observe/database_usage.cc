@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "foundation/base/strings.h"
+#include "operator/cluster/plan/space.h"
 #include "proto/diagnostics.pb.h"
 
 namespace quorate::op::observe {
@@ -11,7 +12,8 @@ namespace {
 
 constexpr std::int64_t kNearlyFullPercent = 80;
 constexpr std::int64_t kNoLongerFullPercent = 70;
-constexpr auto kUsageRefresh = std::chrono::minutes(2);
+constexpr std::chrono::seconds kUsageRefresh{120};
+constexpr std::chrono::seconds kAlarmRefresh{3};
 constexpr auto kKeySpaceTimeout = std::chrono::seconds(5);
 constexpr std::uint32_t kNamedPrefixes = 3;
 
@@ -30,17 +32,34 @@ std::string DescribeUsage(const quoratepb::PrefixUsage& usage) {
          " (" + size + ", " + std::to_string(old_percent) + "% old revisions)";
 }
 
-// Empty for etcd, for an older Quorate, and for a member that does not respond.
-std::string AskForLargestPrefixes(etcdclient::Client& client, const std::string& endpoint) {
+// etcd, an older Quorate and a member that does not respond give only the percentage.
+plan::DatabaseFacts AskForUsage(etcdclient::Client& client, const plan::Slot& slot) {
+  plan::DatabaseFacts facts{.percent_of_quota = PercentOfQuota(slot)};
   quoratepb::KeySpaceRequest request;
   request.set_limit(kNamedPrefixes);
   const auto key_space = client.Call<quoratepb::KeySpaceResponse>(
       etcdclient::kKeySpace, request,
-      {.endpoint = endpoint, .timeout = kKeySpaceTimeout, .one_round = true});
-  if (!key_space.ok()) return "";
+      {.endpoint = slot.pod->endpoint, .timeout = kKeySpaceTimeout, .one_round = true});
+  if (!key_space.ok()) return facts;
   std::vector<std::string> parts;
   for (const auto& usage : key_space->prefixes()) parts.push_back(DescribeUsage(usage));
-  return strings::Join(parts, ", ");
+  facts.largest_prefixes = strings::Join(parts, ", ");
+  const quoratepb::PrefixUsage& total = key_space->total();
+  facts.is_full_of_live_keys = plan::FillsQuota(
+      static_cast<std::int64_t>(total.bytes() - total.old_bytes()), slot.server->quota_bytes);
+  return facts;
+}
+
+bool AreWatchersCurrent(etcdclient::Client& client, const plan::Observed& observed) {
+  quoratepb::LoadRequest request;
+  request.set_limit(1);
+  return std::ranges::all_of(observed.slots, [&](const plan::Slot& slot) {
+    if (!slot.server) return true;
+    const auto load = client.Call<quoratepb::LoadResponse>(
+        etcdclient::kLoad, request,
+        {.endpoint = slot.pod->endpoint, .timeout = kKeySpaceTimeout, .one_round = true});
+    return load.ok() && load->lagging_watcher_count() == 0;
+  });
 }
 
 }  // namespace
@@ -49,21 +68,28 @@ void DatabaseUsage::Observe(const std::string& uid, etcdclient::Client& client,
                             io::Clock::Instant now, plan::Observed& observed) {
   const auto fullest = std::ranges::max_element(observed.slots, {}, PercentOfQuota);
   const std::int64_t percent = fullest == observed.slots.end() ? -1 : PercentOfQuota(*fullest);
+  const bool has_alarm = percent >= 0 && plan::HasAlarm(*fullest->server, "NOSPACE");
   {
     const MutexLock lock(mutex_);
     if (percent >= 0 && percent < kNoLongerFullPercent) nearly_full_.erase(uid);
-    const auto known = nearly_full_.find(uid);
-    if (known == nearly_full_.end() && percent < kNearlyFullPercent) return;
-    // A member that does not respond changes nothing, so that the warning does not flap.
-    if (known != nearly_full_.end() && (percent < 0 || now < known->second.expires)) {
-      observed.database = known->second.facts;
-      return;
+    const auto found = nearly_full_.find(uid);
+    if (found == nearly_full_.end() && percent < kNearlyFullPercent) return;
+    if (found != nearly_full_.end()) {
+      const Known& known = found->second;
+      const bool has_changed =
+          has_alarm && (!known.had_alarm || known.revision != fullest->server->revision);
+      // A member that does not respond changes nothing, so that the warning does not flap.
+      if (percent < 0 || now - known.read < (has_changed ? kAlarmRefresh : kUsageRefresh))
+        observed.database = known.facts;
     }
   }
-  observed.database =
-      plan::DatabaseFacts{percent, AskForLargestPrefixes(client, fullest->pod->endpoint)};
-  const MutexLock lock(mutex_);
-  nearly_full_[uid] = {*observed.database, now + kUsageRefresh};
+  if (!observed.database) {
+    observed.database = AskForUsage(client, *fullest);
+    const MutexLock lock(mutex_);
+    nearly_full_[uid] = {*observed.database, now, fullest->server->revision, has_alarm};
+  }
+  observed.database->watchers_are_current =
+      has_alarm && !observed.database->is_full_of_live_keys && AreWatchersCurrent(client, observed);
 }
 
 }  // namespace quorate::op::observe

@@ -2,7 +2,7 @@
 //
 // It is nearly full from 80% of its quota until it is below 70% again. The description is renewed
 // every two minutes, because it costs a member a scan of its index, and the operator a status
-// write.
+// write. While the cluster rejects writes, a deletion renews it within seconds.
 //
 // Thread: several workers, never two for one cluster.
 #pragma once
@@ -26,7 +26,9 @@ class DatabaseUsage {
  private:
   struct Known {
     plan::DatabaseFacts facts;
-    io::Clock::Instant expires;
+    io::Clock::Instant read;
+    std::int64_t revision = 0;  // of the member that was asked
+    bool had_alarm = false;
   };
 
   Mutex mutex_;

@@ -56,6 +56,30 @@ bool IsSelectedBy(const Json& pod_spec, const Json& node) {
          });
 }
 
+// The allowedTopologies of the class that a new member's volume gets; null if it has none, or
+// cannot be read.
+Json FindAllowedTopologies(const plan::Desired& desired, kube::Reader& reader,
+                           const plan::Observed& observed) {
+  std::string name = desired.spec().storage.storage_class_name.value_or("");
+  for (const plan::Slot& slot : observed.slots) {
+    if (name.empty() && slot.volume) name = slot.volume->storage_class;
+  }
+  if (name.empty()) return {};
+  const auto found = reader.Get(kube::resources::kStorageClasses, {"", name});
+  return found.ok() ? found->value("allowedTopologies", Json()) : Json();
+}
+
+bool IsInTopologies(const Json& terms, const Json& node) {
+  const auto matches = [&](const Json& expression) {
+    const Json value = kube::Label(node, kube::Text(expression, "/key"));
+    const Json values = expression.value("values", Json::array());
+    return std::ranges::find(values, value) != values.end();
+  };
+  return terms.empty() || std::ranges::any_of(terms, [&](const Json& term) {
+           return std::ranges::all_of(term.value("matchLabelExpressions", Json::array()), matches);
+         });
+}
+
 }  // namespace
 
 bool IsCordoned(const Json& node) {
@@ -97,6 +121,7 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
   if (!crowded && (used.empty() || desired.spec().replicas > kFewMembers)) return {};
   const Json pod = api::UsableMemberPodSpec(desired.spec().pod.spec);
   const api::SchedulingSpec& scheduling = desired.spec().scheduling;
+  std::optional<Json> topologies;  // read only if there is another zone, because it is not cached
   for (const kube::ObjectPtr& node : TRY(reader.List(kube::resources::kNodes, "", ""))) {
     const std::string zone = kube::Label(*node, plan::kLabelZone);
     const bool is_new_zone = !zone.empty() && !observed.free_zones.contains(zone);
@@ -105,7 +130,11 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
     ++observed.member_nodes;
     if (!AcceptsMemberPods(scheduling, *node) || used.contains(kube::Name(*node))) continue;
     ++observed.free_nodes;
-    if (is_new_zone && IsSelectedBy(pod, *node)) observed.free_zones.insert(zone);
+    if (!is_new_zone || !IsSelectedBy(pod, *node)) continue;
+    if (!topologies && !zones.contains(zone))
+      topologies = FindAllowedTopologies(desired, reader, observed);
+    if (zones.contains(zone) || IsInTopologies(*topologies, *node))
+      observed.free_zones.insert(zone);
   }
   return {};
 }

@@ -159,9 +159,11 @@ Plan OfferChoices(const View& view, Plan wait) {
         ApprovalHint(view, "ID");
     return wait;
   }
-  wait.waiting_for = "you to approve one of status.choices. The least loss: " + first.description +
-                     (first.risks.empty() ? "" : " Read its warning first.") + " Run " +
-                     ApprovalHint(view, first.id);
+  const bool is_lossless = first.loses == api::KnownLoss::kNothing && first.risks.empty();
+  wait.waiting_for = "you to approve one of status.choices. " +
+                     std::string(is_lossless ? "This one loses nothing: " : "The least loss: ") +
+                     first.description + (first.risks.empty() ? "" : " Read its warning first.") +
+                     " Run " + ApprovalHint(view, first.id);
   return wait;
 }
 
@@ -176,8 +178,12 @@ std::vector<Choice> ListChoices(const View& view, const Plan& plan) {
   std::vector<Choice> choices = waits ? LossChoices(view) : std::vector<Choice>();
   // Writes that only the lost members had cannot be counted, so 0 would be a false promise.
   for (Choice& choice : choices) {
-    if (choice.action != ChoiceAction::kUndo && choice.discarded_revisions == 0)
-      choice.discarded_revisions.reset();
+    const auto is_harmless = [](api::Risk risk) { return risk == api::Risk::kTwoWriters; };
+    if (!choice.risks.empty()) choice.loses.reset();
+    if (choice.action == ChoiceAction::kUndo || choice.discarded_revisions != 0) continue;
+    choice.discarded_revisions.reset();
+    if (std::ranges::all_of(choice.risks, is_harmless))
+      choice.loses = api::KnownLoss::kNothingKnown;
   }
   if (const auto back = UndoOfFailingRestore(view); back && !IsApproved(view, back->id))
     choices.push_back(*back);

@@ -166,6 +166,9 @@ Candidate AdoptionCandidate(const View& view, const VolumeSet& set) {
       choice.time = closing->time;
       choice.revision = closing->revision;
       choice.description += " They end at revision " + std::to_string(choice.revision) + ".";
+      // One PVC of several may be that of a member that lagged.
+      if (set.recency == Recency::kCurrent && std::ssize(set.volumes) >= view.spec().replicas)
+        choice.loses = api::KnownLoss::kNothing;
     }
   }
   if (set.recency != Recency::kCurrent) {

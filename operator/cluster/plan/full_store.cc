@@ -24,11 +24,16 @@ bool NeedsAnotherCompaction(const View& view) {
          !IsDefragmentationPending(view, *record.compacted);
 }
 
+bool IsFullOfLiveKeys(const View& view) {
+  const auto& database = view.observed().database;
+  return database && database->is_full_of_live_keys && IsStoreFull(view);
+}
+
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done) {
   api::FullStoreStatus record = MemoryOf(view.desired()).full_store;
   if (!view.HasQuorum()) return record;
   if (Took<DisarmSpaceAlarm>(plan, done)) record.disarmed = view.now();
-  if (Took<DisarmSpaceAlarm>(plan, done) || !HasSpaceAlarm(view)) {
+  if (Took<DisarmSpaceAlarm>(plan, done) || !HasSpaceAlarm(view) || IsFullOfLiveKeys(view)) {
     record.since.reset();
     return record;
   }

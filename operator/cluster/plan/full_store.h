@@ -16,6 +16,9 @@ namespace quorate::op::plan {
 // Their values have become history, which only another compaction frees.
 bool NeedsAnotherCompaction(const View& view);
 
+// Whether the keys that exist now fill the quota.
+bool IsFullOfLiveKeys(const View& view);
+
 // Returns status.fullStore after this pass. `done` says whether the plan's step succeeded.
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done);
 

@@ -47,11 +47,14 @@ bool KnowsFreeSpace(const View& view) {
 }
 
 // Leaves 5% of the quota for the next writes.
+bool FillsQuota(std::int64_t bytes, std::int64_t quota_bytes) {
+  return quota_bytes > 0 && bytes > quota_bytes - quota_bytes / 20;
+}
+
 bool IsStoreFull(const View& view) {
   return std::ranges::any_of(view.members(), [](const MemberView& member) {
     const ServerFacts* server = member.server();
-    return server && server->quota_bytes > 0 &&
-           server->store_bytes > server->quota_bytes - server->quota_bytes / 20;
+    return server && FillsQuota(server->store_bytes, server->quota_bytes);
   });
 }
 

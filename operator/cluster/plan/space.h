@@ -26,6 +26,7 @@ bool KnowsFreeSpace(const View& view);
 
 // Whether the database is so close to its quota that the next writes would raise the alarm again.
 bool IsStoreFull(const View& view);
+bool FillsQuota(std::int64_t bytes, std::int64_t quota_bytes);  // by the same measure
 // Returns the spec fields that would raise the quota, such as "config.quotaBackend".
 std::string QuotaFieldsOf(const api::ClusterSpec& spec);
 // Returns "; the largest prefixes are ..." if they are known, otherwise "".

@@ -14,6 +14,9 @@ namespace quorate::op::plan {
 struct DatabaseFacts {
   std::int64_t percent_of_quota = 0;
   std::string largest_prefixes;  // with their sizes, separated by commas; "": not known
+  // These two are false if they are not known, and are renewed quickly while writes are rejected.
+  bool is_full_of_live_keys = false;  // so a compaction cannot help
+  bool watchers_are_current = false;  // on every member
 
   bool operator==(const DatabaseFacts&) const = default;
 };

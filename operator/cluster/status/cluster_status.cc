@@ -366,6 +366,9 @@ std::string Summary(const api::ClusterStatus& status, const Findings& found) {
         "CertificatesNeedAttention", "OtherDataExists", "EarlierClusterFound"}) {
     if (IsTrue(status.conditions, type)) text += std::string(",") + type;
   }
+  const api::Condition* backups = FindCondition(status.conditions, "BackupHealthy");
+  if (backups != nullptr && backups->status == api::ConditionStatus::kFalse)
+    text += ",BackupsFailing";
   return text;
 }
 

@@ -64,6 +64,8 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   // Nor is this, so that upgrading the operator restarts no archiver.
   pod["spec"]["containers"][0]["env"].push_back(
       {{"name", contract::kFollowShutdownVariable}, {"value", "true"}});
+  // It holds no data, but its emptyDir would keep Cluster Autoscaler from removing its node.
+  meta["annotations"].emplace("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
   meta["annotations"][kAnnotationArchiveSettings] = ToHex(std::string_view(digest)).substr(0, 16);
   return pod;
 }

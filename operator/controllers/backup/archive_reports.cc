@@ -6,6 +6,7 @@
 #include "foundation/base/json_text.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
+#include "operator/model/history.h"
 
 namespace quorate::op::controllers::backup {
 
@@ -26,6 +27,26 @@ void ArchiveReports::Record(const std::string& uid, std::string text, Time polle
     return known.second.polled + kReportMaxAge < polled ||
            known.second.polled > polled + kReportMaxAge;
   });
+  std::erase_if(ends_, [&](const auto& end) { return end.second.seen + kReportMaxAge < polled; });
+}
+
+void ArchiveReports::KeepWindow(const api::EtcdCluster& cluster, Time now,
+                                ArchiveSummary& summary) {
+  if (!summary.latest) return;
+  const MutexLock lock(mutex_);
+  WindowEnd& end = ends_[cluster.meta.uid];
+  if (!summary.is_reported && end.first == summary.first && end.latest > *summary.latest) {
+    summary.latest = end.latest;
+    summary.revision = end.revision;
+  }
+  // Without a final backup, a closing is stored only once the archive has its revision.
+  const auto closing = model::HistoryOf(cluster).position.closing;
+  if (closing && closing->stored == true && closing->backup.empty() &&
+      closing->revision >= summary.revision) {
+    summary.latest = std::max(*summary.latest, closing->time);
+    summary.revision = closing->revision;
+  }
+  end = {summary.first, *summary.latest, summary.revision, now};
 }
 
 void ArchiveReports::ApplyNewest(Json& pod) const {

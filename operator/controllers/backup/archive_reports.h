@@ -14,6 +14,7 @@
 
 #include "foundation/base/mutex.h"
 #include "operator/api/etcd_cluster.h"
+#include "operator/controllers/backup/archive_summary.h"
 #include "operator/kube/object.h"
 
 namespace quorate::op::controllers::backup {
@@ -30,6 +31,10 @@ class ArchiveReports {
   // Overwrites the pod's annotations with the report kept here, if there is one.
   void ApplyNewest(kube::Json& pod) const;
 
+  // The status has the end of a current archive only to within ten minutes. So this remembers the
+  // end in `summary`, and puts it back once the pod is gone and only the status is left.
+  void KeepWindow(const api::EtcdCluster& cluster, Time now, ArchiveSummary& summary);
+
   // Records why the pod that spec.archive describes cannot be created; "" if nothing prevents it.
   void SetBlocker(const kube::ObjectRef& cluster, std::string blocker);
   // The same for the EtcdBackup that the archive needs as its base.
@@ -45,7 +50,15 @@ class ArchiveReports {
     Time polled;
   };
 
+  struct WindowEnd {
+    std::optional<api::Time> first;
+    api::Time latest;
+    std::int64_t revision = 0;
+    Time seen;
+  };
+
   mutable Mutex mutex_;
+  std::map<std::string, WindowEnd> ends_ QUORATE_GUARDED_BY(mutex_);  // by the cluster's UID
   std::map<std::string, Report> reports_ QUORATE_GUARDED_BY(mutex_);
   std::map<std::string, std::string> blockers_ QUORATE_GUARDED_BY(mutex_);  // by cluster
   std::map<std::string, std::string> base_blockers_ QUORATE_GUARDED_BY(mutex_);

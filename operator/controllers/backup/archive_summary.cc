@@ -218,6 +218,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.overdue = pod != nullptr && HadTimeToStart(*pod, now);
     return summary;
   }
+  summary.is_reported = true;
   summary.revision = kube::Number(report, contract::Pointer(contract::kRevisionField));
   summary.latest =
       api::ParseTime(kube::Text(report, contract::Pointer(contract::kCompleteUntilField)));

@@ -33,6 +33,7 @@ struct ArchiveSummary {
   bool starting = false;  // it is new, and has met no error while it gets its first base backup
   bool current = false;   // it keeps up with the cluster
   std::string blocker;    // ArchiveReports::BlockerOf(); SummarizeArchive() leaves it empty
+  bool is_reported = false;  // by a pod; otherwise the window is that of the status
 };
 
 // `pod` is the archive pod, or null if there is none. REQUIRES: cluster.spec.archive is set.

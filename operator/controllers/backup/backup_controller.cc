@@ -13,6 +13,7 @@
 #include "operator/api/validate.h"
 #include "operator/backup_plan/verification.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/backup_record.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/restorable_facts.h"
 #include "operator/controllers/backup/stored_manifests.h"
@@ -131,6 +132,12 @@ Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
     return Requeue{kAtOnce};
   }
   if (backup->meta.deleted) return removal_.Finalize(*std::move(backup));
+  if (BackupRemoval::NeedsKeepMarker(*backup)) {
+    const Requeue marking = TRY(removal_.MarkAsKept(*backup));
+    if (!marking.after) return Requeue{kAtOnce};
+    const Requeue running = TRY(Run(*backup));
+    return Requeue{std::min(*marking.after, running.after.value_or(*marking.after))};
+  }
   if (!TRY(IsTooLate(context_.cached, *backup))) return Run(*backup);
   const Status deleted = context_.live.Delete(
       resources::kEtcdBackups, ref,
@@ -143,7 +150,7 @@ Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
   const auto object = TRY(kube::FindObject(context_.cached, resources::kEtcdBackups, ref));
   if (!object) return false;
   const auto backup = api::FromJson<api::EtcdBackup>(*object);
-  if (!backup.ok() || backup->meta.deleted) return false;
+  if (!backup.ok() || backup->meta.deleted || BackupRemoval::NeedsKeepMarker(*backup)) return false;
   const api::BackupStatus& status = backup->status;
   // The pods of a run that ended long ago are gone.
   const bool is_old =
@@ -175,7 +182,7 @@ Result<Requeue> BackupController::Run(const api::EtcdBackup& backup) {
   } else if (!backup.status.location.empty() && !BackupRemoval::HasFinalizer(backup) &&
              backup.spec.deletion_policy == api::Reclaim::kDelete) {
     sources = TRY(FindSources(backup));
-    TRY(removal_.AddFinalizer(backup, sources.store));
+    TRY(removal_.AddFinalizer(backup, sources.store, /*is_saving=*/false));
   }
   input.backup = backup;
   bool started = false;
@@ -233,7 +240,7 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
                                         const std::string& name) {
   CHECK(sources.cluster && sources.store);
   const api::EtcdCluster& cluster = *sources.cluster;
-  TRY(removal_.AddFinalizer(backup, sources.store));
+  TRY(removal_.AddFinalizer(backup, sources.store, /*is_saving=*/true));
   JobSpec request = TRY(jobs_.MakeSpec(backup, name));
   std::string endpoints;
   for (const std::string& url : cluster.status.endpoints.members) {
@@ -253,6 +260,7 @@ Result<Job> BackupController::StartSave(const api::EtcdBackup& backup, const Sou
   }
   request.connects_to = cluster;
   AddTimelines(cluster, request);
+  request.environment[contract::kOwnerVariable] = FormatOwner(OwnerOf(backup));
   const StoredManifests manifests = TRY(MakeStoredManifests(context_.cached, cluster, backup.spec));
   request.environment[contract::kManifestsVariable] = manifests.list;
   if (manifests.left_out > 0) {

@@ -12,6 +12,7 @@
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/tools_release.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -80,6 +81,26 @@ void AnnounceFailure(runtime::EventRecorder& events, const kube::Json& backup, c
 
 }  // namespace
 
+void EndOverdueAttempt(api::Time now, Job& job, PendingWork& work) {
+  constexpr std::chrono::minutes kForKubelet{2};  // its own report says more
+  const auto* running = job.As<JobRunning>();
+  const auto* blocked = job.As<JobBlocked>();
+  if (!job.exists() || (running == nullptr && blocked == nullptr)) return;
+  const std::chrono::seconds deadline(kube::Number(job.pod, "/spec/activeDeadlineSeconds"));
+  const auto began = std::max(api::ParseTime(kube::Text(job.pod, "/metadata/creationTimestamp")),
+                              api::ParseTime(kube::Text(job.pod, "/status/startTime")));
+  if (!began || deadline.count() == 0 || kube::Text(job.pod, "/spec/nodeName").empty()) return;
+  const api::Time due = *began + deadline + kForKubelet;
+  if (now < due) {
+    work.look_again = std::min(due, work.look_again.value_or(due));
+    return;
+  }
+  const std::string& cause = running != nullptr ? running->problem : blocked->message;
+  job.state =
+      JobFailed{backup_plan::kReasonPodFailed,
+                "the attempt has exceeded its deadline" + (cause.empty() ? "" : ": " + cause), due};
+}
+
 Result<JobSpec> BackupJobs::MakeSpec(const api::EtcdBackup& backup, const std::string& name) {
   const auto object =
       TRY(kube::FindObject(context_.cached, kube::resources::kEtcdClusters,
@@ -96,6 +117,15 @@ Result<JobSpec> BackupJobs::MakeSpec(const api::EtcdBackup& backup, const std::s
   if (placement.is_object() && api::CheckPodShape(placement, "").empty())
     spec.placement.update(placement);
   return spec;
+}
+
+Result<std::string> BackupJobs::CurrentImage(const api::EtcdBackup& backup) {
+  const auto cluster = TRY(
+      context_.Read<api::EtcdCluster>(context_.cached, kube::resources::kEtcdClusters,
+                                      {backup.meta.namespace_name, backup.spec.cluster_ref.name}));
+  if (cluster && model::HasToolsOf(cluster->spec, model::kOriginRelease))
+    return TRY(MakeSpec(backup, "")).image;
+  return runner_.OperatorsImage(cluster.value_or(api::EtcdCluster()));
 }
 
 Result<Job> BackupJobs::Find(const api::EtcdBackup& backup, const std::string& name, bool is_over) {

@@ -31,6 +31,10 @@ struct PendingWork {
   std::optional<api::Time> look_again;
 };
 
+// Only a kubelet enforces a pod's deadline, and a failed node has none. Past the deadline the
+// attempt counts as failed. The next one has another name, so it does not wait for this pod.
+void EndOverdueAttempt(api::Time now, Job& job, PendingWork& work);
+
 class BackupJobs {
  public:
   BackupJobs(const Context& context, JobRunner& runner) : context_(context), runner_(runner) {}
@@ -38,6 +42,8 @@ class BackupJobs {
   // A spec with the image and placement of the cluster's members or, if the cluster is gone, those
   // in the annotations.
   Result<JobSpec> MakeSpec(const api::EtcdBackup& backup, const std::string& name);
+  // An image with the commands of this release.
+  Result<std::string> CurrentImage(const api::EtcdBackup& backup);
   // The pod of a job that `is_over` is nearly always gone, so only the cache is asked for it.
   Result<Job> Find(const api::EtcdBackup& backup, const std::string& name, bool is_over);
 
@@ -47,6 +53,7 @@ class BackupJobs {
   static auto Advance(backup_plan::RunInput input, Job last, const Decide& decide,
                       const Start& start, PendingWork& work)
       -> Result<decltype(decide(input).status)> {
+    EndOverdueAttempt(input.now, last, work);
     input.pod = last.state;
     auto step = decide(input);
     if (step.action == backup_plan::RunAction::kCreatePod) {

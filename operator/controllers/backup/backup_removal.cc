@@ -10,8 +10,11 @@
 #include "operator/api/names.h"
 #include "operator/backup_plan/run.h"
 #include "operator/cluster/act/store_access.h"
+#include "operator/controllers/backup/backup_record.h"
+#include "operator/controllers/listing.h"
 #include "operator/kube/finalizer.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/backup_tracking.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -28,7 +31,9 @@ constexpr std::chrono::minutes kRemovalRetry{5};
 constexpr std::chrono::seconds kRejectedRetry{30};
 constexpr std::chrono::seconds kCopyDeletionWait{2};
 constexpr const char* kRemovalHint =
-    "; retrying. To leave the stored backup where it is, remove the finalizer ";
+    "; retrying. To leave the stored backup where it is, set spec.deletionPolicy to Retain. To "
+    "give "
+    "up until retention finds it again, remove the finalizer ";
 
 // quoratectl 0.1.0 named its folders "<time>-<revision>", so two runs could share one. Later
 // versions append random digits.
@@ -39,11 +44,13 @@ bool MayBeShared(const std::string& location) {
 
 }  // namespace
 
-// The stores that hold the backup, or a part of it, and the pods that delete it there.
-std::vector<BackupRemoval::Target> BackupRemoval::TargetsOf(const api::EtcdBackup& backup) {
-  std::vector<Target> targets = {{backup.meta.name + "-delete", backup.spec.store_ref.name}};
+// The stores that hold the backup, or a part of it, and the pods that run the command there.
+std::vector<BackupRemoval::Target> BackupRemoval::TargetsOf(const api::EtcdBackup& backup,
+                                                            const std::string& command) {
+  const std::string pod = backup.meta.name + "-" + command;
+  std::vector<Target> targets = {{pod, backup.spec.store_ref.name, command}};
   if (backup.spec.copy_store_ref && backup.status.copy && backup.status.copy->attempt > 0) {
-    targets.push_back({backup.meta.name + "-delete-copy", backup.spec.copy_store_ref->name});
+    targets.push_back({pod + "-copy", backup.spec.copy_store_ref->name, command});
   }
   return targets;
 }
@@ -54,9 +61,19 @@ bool BackupRemoval::HasFinalizer(const api::EtcdBackup& backup) {
 }
 
 Status BackupRemoval::AddFinalizer(const api::EtcdBackup& backup,
-                                   const std::optional<api::EtcdBackupStore>& store) {
-  if (backup.spec.deletion_policy != api::Reclaim::kDelete || HasFinalizer(backup)) return {};
+                                   const std::optional<api::EtcdBackupStore>& store,
+                                   bool is_saving) {
+  if (backup.spec.deletion_policy != api::Reclaim::kDelete) return {};
   Json annotations;
+  if (is_saving) annotations[kAnnotationStoredPolicy] = "Delete";
+  if (HasFinalizer(backup)) {
+    // An operator of 0.6 may have started the first attempt.
+    if (!is_saving || backup.meta.annotations.contains(kAnnotationStoredPolicy)) return {};
+    TRY(context_.live.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},
+                            kube::PatchType::kMerge, {{"metadata", {{"annotations", annotations}}}},
+                            {}));
+    return {};
+  }
   if (!TRY(IsClusterGone(backup))) {
     JobSpec spec = TRY(jobs_.MakeSpec(backup, ""));
     spec.placement.erase("priorityClassName");  // it may be gone by then
@@ -68,6 +85,16 @@ Status BackupRemoval::AddFinalizer(const api::EtcdBackup& backup,
                             api::kBackupFinalizer, /*wanted=*/true, annotations);
 }
 
+bool BackupRemoval::NeedsKeepMarker(const api::EtcdBackup& backup) {
+  return backup.spec.deletion_policy == api::Reclaim::kRetain && HasFinalizer(backup) &&
+         !backup.status.location.empty() &&
+         backup.meta.annotations.contains(kAnnotationStoredPolicy);
+}
+
+Result<Requeue> BackupRemoval::MarkAsKept(const api::EtcdBackup& backup) {
+  return RunInStores(backup, backup_contract::kKeepCommand);
+}
+
 Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
   if (!HasFinalizer(backup)) return Requeue{};
   if (backup.status.location.empty() && !backup.status.pod_name.empty()) {
@@ -77,6 +104,7 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     const auto report = backup_plan::ReportOf(ReadJob(run.pod));
     if (report) backup.status.location = report->location;
   }
+  if (NeedsKeepMarker(backup)) return MarkAsKept(backup);
   const bool wanted = backup.spec.deletion_policy == api::Reclaim::kDelete;
   if (!wanted || backup.status.location.empty()) {
     TRY(RemoveFinalizer(backup));
@@ -91,8 +119,8 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     return Requeue{};
   }
   if (TRY(IsCopying(backup))) return Requeue{kCopyDeletionWait};
-  const std::vector<Target> targets = TargetsOf(backup);
-  const bool begun = TRY(runner_.Find(backup.meta, targets.front().pod)).exists();
+  const Target first = TargetsOf(backup, backup_contract::kDeleteCommand).front();
+  const bool begun = TRY(runner_.Find(backup.meta, first.pod)).exists();
   if (!begun && TRY(IsCrdBeingDeleted(backup))) {
     const auto address = backup.meta.annotations.find(kAnnotationStore);
     RecordLeftBehind(backup,
@@ -101,6 +129,7 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     TRY(RemoveFinalizer(backup));
     return Requeue{};
   }
+  if (!begun && TRY(KeepUnlessExpired(backup))) return Requeue{};
   const std::string duplicate = begun ? "" : TRY(FindDuplicate(backup));
   if (!duplicate.empty()) {
     context_.events.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
@@ -109,6 +138,40 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     TRY(RemoveFinalizer(backup));
     return Requeue{};
   }
+  return RunInStores(backup, backup_contract::kDeleteCommand);
+}
+
+Result<bool> BackupRemoval::KeepUnlessExpired(const api::EtcdBackup& backup) {
+  const Json object = api::ToJson(backup);
+  if (kube::Annotation(object, kAnnotationExpired) == "true") return false;
+  const std::string& name = backup.spec.cluster_ref.name;
+  const auto found = TRY(kube::FindObject(context_.live, resources::kEtcdClusters,
+                                          {backup.meta.namespace_name, name}));
+  const bool is_protected =
+      found && model::ProtectsBackups(TRY(api::FromJson<api::EtcdCluster>(*found)));
+  if (!is_protected && !backup.meta.annotations.contains(kAnnotationEarlierCluster)) return false;
+  TRY(RemoveFinalizer(backup));
+  const std::string kept = "the stored backup at " + backup.status.location + " is kept, because ";
+  const std::string hint = std::string("; to delete it, annotate its EtcdBackup with ") +
+                           kAnnotationExpired + "=true first";
+  if (!is_protected) {
+    context_.events.Record(object, EventType::kNormal, "StoredBackupKept", "Delete",
+                           kept + "an earlier cluster has taken it" + hint);
+    return true;
+  }
+  context_.events.Record(*found, EventType::kWarning, "StoredBackupKept", "Delete",
+                         kept + "EtcdCluster " + name + " has deletionProtection" + hint);
+  // If the object is not created now, TrackingController finds the backup.
+  if (backup.status.phase != api::BackupPhase::kCompleted) return true;
+  const auto created = CreateRecord(context_.live, MakeRecord(backup));
+  if (!created.ok() && kube::ReasonOf(created.error()) != kube::Reason::kNamespaceTerminating)
+    return created.error();
+  return true;
+}
+
+Result<Requeue> BackupRemoval::RunInStores(const api::EtcdBackup& backup,
+                                           const std::string& command) {
+  const std::vector<Target> targets = TargetsOf(backup, command);
   std::vector<Outcome> outcomes;
   outcomes.reserve(targets.size());
   for (const Target& target : targets) outcomes.push_back(TRY(RemoveFrom(backup, target)));
@@ -118,9 +181,21 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
   }
   if (wait.after) return wait;
   for (const Outcome& outcome : outcomes) {
-    if (!outcome.why_kept.empty()) RecordLeftBehind(backup, outcome);
+    if (outcome.why_kept.empty()) continue;
+    if (command == backup_contract::kDeleteCommand) {
+      RecordLeftBehind(backup, outcome);
+    } else if (!backup.meta.deleted) {
+      return Requeue{kRemovalRetry};  // the store may come back
+    } else {
+      RecordNotRemoved(backup, outcome.why_kept);
+    }
   }
   TRY(RemoveFinalizer(backup));
+  // The garbage collector takes the pods of a deleted object.
+  for (const Target& target : backup.meta.deleted ? std::vector<Target>() : targets) {
+    const Job job = TRY(runner_.Find(backup.meta, target.pod));
+    TRY(runner_.Delete(job));
+  }
   return Requeue{};
 }
 
@@ -133,14 +208,18 @@ Result<bool> BackupRemoval::IsCopying(const api::EtcdBackup& backup) {
   return copy.exists();
 }
 
-// Two runs of quoratectl 0.1.0 that began in the same second share a folder. It must stay as long
-// as another EtcdBackup uses it.
+// A folder must stay as long as another EtcdBackup uses it. Two runs of quoratectl 0.1.0 that began
+// in the same second share one, and a backup tool may restore an object beside its record.
 Result<std::string> BackupRemoval::FindDuplicate(const api::EtcdBackup& backup) {
-  if (!MayBeShared(backup.status.location)) return std::string();
-  const auto all = TRY(context_.live.List(resources::kEtcdBackups, backup.meta.namespace_name, ""));
+  const std::string& ns = backup.meta.namespace_name;
+  const auto all =
+      TRY(MayBeShared(backup.status.location)
+              ? context_.live.List(resources::kEtcdBackups, ns, "")
+              : context_.cached.ListByField(resources::kEtcdBackups, ns, kClusterRefField,
+                                            backup.spec.cluster_ref.name));
   for (const kube::ObjectPtr& other : all) {
     if (kube::Uid(*other) == backup.meta.uid || kube::IsDeleting(*other)) continue;
-    if (kube::Text(*other, "/status/location") == backup.status.location &&
+    if (LocationOf(*other) == backup.status.location &&
         kube::Text(*other, "/spec/storeRef/name") == backup.spec.store_ref.name) {
       return kube::Name(*other);
     }
@@ -199,6 +278,13 @@ Result<bool> BackupRemoval::IsClusterGone(const api::EtcdBackup& backup) {
 }
 
 void BackupRemoval::RecordNotRemoved(const api::EtcdBackup& backup, const std::string& why) {
+  if (backup.spec.deletion_policy == api::Reclaim::kRetain) {
+    return context_.events.Record(
+        api::ToJson(backup), EventType::kWarning, "PolicyNotStored", "Backup",
+        "the store does not know the policy Retain, so retention may "
+        "delete this backup once its EtcdBackup is gone: " +
+            why + ". To give up, remove the finalizer " + std::string(api::kBackupFinalizer));
+  }
   context_.events.Record(api::ToJson(backup), EventType::kWarning, "BackupNotRemoved", "Delete",
                          why + kRemovalHint + std::string(api::kBackupFinalizer));
 }
@@ -219,8 +305,12 @@ Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backu
   if (!object.ok()) return object.error();
   const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
   JobSpec spec = TRY(jobs_.MakeSpec(backup, target.pod));
-  spec.command = {backup_contract::kDeleteCommand, backup.status.location};
+  spec.command = {target.command, backup.status.location};
+  if (target.command == backup_contract::kKeepCommand) spec.image = TRY(jobs_.CurrentImage(backup));
   spec.deadline = kRemovalDeadline;
+  // This object may be an older copy of one whose policy has changed since.
+  if (backup.meta.annotations.contains(kAnnotationStoredPolicy))
+    spec.environment[backup_contract::kSpareKeptVariable] = "true";
   // The archive is deleted with the last backup.
   if (TRY(IsClusterGone(backup))) spec.environment[backup_contract::kClusterGoneVariable] = "true";
   const Job job = TRY(runner_.StartPod(spec.owner, MakeJobPod(spec, store)));
@@ -257,7 +347,7 @@ void BackupRemoval::RecordLeftBehind(const api::EtcdBackup& backup, const Outcom
 Status BackupRemoval::RemoveFinalizer(const api::EtcdBackup& backup) {
   return kube::SetFinalizer(context_.live, resources::kEtcdBackups, backup.meta,
                             api::kBackupFinalizer,
-                            /*wanted=*/false);
+                            /*wanted=*/false, {{kAnnotationStoredPolicy, nullptr}});
 }
 
 }  // namespace quorate::op::controllers::backup

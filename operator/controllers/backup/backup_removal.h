@@ -6,6 +6,10 @@
 // events then say what was left behind, and where. If the EtcdBackup CRD itself is being deleted,
 // nobody has asked to delete any particular backup, so all stored backups are kept.
 //
+// Only retention deletes the backups of a protected cluster, and those that a cluster has
+// inherited. After any other deletion the stored backup stays, and a protected cluster gets the
+// object back.
+//
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
 #pragma once
@@ -24,6 +28,9 @@
 
 namespace quorate::op::controllers::backup {
 
+// "true" on an EtcdBackup that retention is deleting.
+inline constexpr const char* kAnnotationExpired = "quorate.dev/expired";
+
 class BackupRemoval {
  public:
   BackupRemoval(const Context& context, JobRunner& runner, BackupJobs& jobs)
@@ -31,9 +38,13 @@ class BackupRemoval {
 
   static bool HasFinalizer(const api::EtcdBackup& backup);
   // Adds the finalizer, and the annotations that the removal needs when the cluster and the store
-  // may be gone. Does nothing with another deletionPolicy.
+  // may be gone. Does nothing with another deletionPolicy. `is_saving`: a manifest will record it.
   Status AddFinalizer(const api::EtcdBackup& backup,
-                      const std::optional<api::EtcdBackupStore>& store);
+                      const std::optional<api::EtcdBackupStore>& store, bool is_saving);
+  // Whether the policy has changed to Retain, and the stores have yet to learn that.
+  static bool NeedsKeepMarker(const api::EtcdBackup& backup);
+  // Tells them, and then removes the finalizer.
+  Result<runtime::Requeue> MarkAsKept(const api::EtcdBackup& backup);
   // Deletes the stored backup and its copy, and then removes the finalizer. If nothing was stored,
   // it removes the finalizer at once. REQUIRES: the EtcdBackup is being deleted.
   Result<runtime::Requeue> Finalize(api::EtcdBackup backup);
@@ -41,7 +52,8 @@ class BackupRemoval {
  private:
   struct Target {
     std::string pod;
-    std::string store;  // name of the EtcdBackupStore
+    std::string store;    // name of the EtcdBackupStore
+    std::string command;  // `delete` or `keep`
   };
   // The progress of the removal from one store.
   struct Outcome {
@@ -50,7 +62,11 @@ class BackupRemoval {
     std::string why_kept;                           // sentence; empty: the backup is deleted
   };
 
-  static std::vector<Target> TargetsOf(const api::EtcdBackup& backup);
+  static std::vector<Target> TargetsOf(const api::EtcdBackup& backup, const std::string& command);
+  // Returns false if the stored backup may be deleted.
+  Result<bool> KeepUnlessExpired(const api::EtcdBackup& backup);
+  // Runs the command in each store, and then removes the finalizer.
+  Result<runtime::Requeue> RunInStores(const api::EtcdBackup& backup, const std::string& command);
   Result<bool> IsCopying(const api::EtcdBackup& backup);
   // The name of another EtcdBackup for the same stored backup; empty: none.
   Result<std::string> FindDuplicate(const api::EtcdBackup& backup);

@@ -8,9 +8,11 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/controllers/backup/backup_record.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
+#include "operator/model/backup_tracking.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
@@ -113,6 +115,23 @@ std::string WhyUnrestorable(const api::EtcdBackup* backup) {
   return is_doubted ? "a restore from " + name + " has failed, so it is being verified again" : "";
 }
 
+// A refused `kubectl delete -f` has deleted the other objects of the file all the same.
+void WarnOfDeletedSchedule(const std::vector<api::EtcdBackup>& backups,
+                           const api::EtcdCluster& cluster, status::BackupSummary& summary) {
+  if (!summary.problem.empty() || !model::ProtectsBackups(cluster)) return;
+  const api::EtcdBackup* last = nullptr;
+  for (const api::EtcdBackup& backup : backups) {
+    if (IsOf(backup, cluster) && Finished(backup) && !model::IsBaseBackup(backup) &&
+        IsLater(backup, last))
+      last = &backup;
+  }
+  const std::string schedule = last != nullptr ? OwnerOf(*last).schedule : "";
+  if (schedule.empty()) return;
+  summary.reason = "ScheduleDeleted";
+  summary.problem = "no backups are scheduled, because EtcdBackupSchedule " + schedule +
+                    " is gone; apply it again, or take a backup by hand if you do not need it";
+}
+
 }  // namespace
 
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
@@ -121,6 +140,8 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
   if (const auto accounts = model::AccountRecordOf(cluster); accounts != model::AccountRecord{}) {
     summary.last.accounts = model::FormatAccountRecord(accounts);
   }
+  for (const auto& [store, answer] : model::TrackingOf(cluster))
+    summary.last.unmanaged_backups += answer.unmanaged;
   summary.wanted = scheduled;
   summary.scheduled = scheduled && cluster.spec.replicas > 0;
   const api::EtcdBackup* last = nullptr;
@@ -168,6 +189,7 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
     summary.problem = WhyUnrestorable(backup);
     if (!summary.problem.empty()) summary.reason = "VerificationFailed";
   }
+  if (!scheduled) WarnOfDeletedSchedule(backups, cluster, summary);
   if (last_restored != nullptr) AddTestRestore(*last_restored, summary);
   summary.failures = std::ranges::count_if(backups, [&](const api::EtcdBackup& backup) {
     return IsOf(backup, cluster) && Finished(backup) &&

@@ -12,10 +12,12 @@
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
-#include "operator/controllers/backup/job_pod.h"
+#include "operator/controllers/backup/backup_record.h"
+#include "operator/controllers/backup/second_store_ref.h"
 #include "operator/controllers/backup/store_keys.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
+#include "operator/model/backup_tracking.h"
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
@@ -32,9 +34,6 @@ constexpr std::chrono::hours kNewTimelineAge{24};
 // The archiver looks for new backups every ten seconds, and the clocks of nodes differ.
 constexpr std::chrono::seconds kArchiverNoticesWithin{30};
 
-// On a base backup that only records a change of accounts. Many of these must not displace the base
-// backups at which the recovery window starts.
-constexpr const char* kAnnotationForAccounts = "quorate.dev/for-accounts";
 constexpr std::chrono::minutes kAccountsPause{15};
 // If the archive fails after a base backup too, more of them are unlikely to help.
 constexpr std::chrono::hours kArchiveProblemPause{24};
@@ -55,10 +54,16 @@ std::vector<EtcdBackup> NewestFirst(const BaseBackupInput& input) {
   std::vector<EtcdBackup> backups = input.backups;
   std::erase_if(backups, [&](const EtcdBackup& backup) {
     const std::string& uid = backup.status.cluster_uid;
-    return backup.meta.deleted || (!uid.empty() && !api::HadUid(input.cluster, uid));
+    if (backup.meta.deleted) return true;
+    return !uid.empty() && !api::HadUid(input.cluster, uid) &&
+           !model::InheritedUids(input.cluster, backup.spec.store_ref.name, input.backups)
+                .contains(uid);
   });
   const auto order = [&](const EtcdBackup& backup) {
-    return std::tuple(backup.status.completion_time.value_or(input.now), backup.meta.name);
+    // The clock of an earlier cluster's site may have been ahead.
+    const std::string& uid = backup.status.cluster_uid;
+    return std::tuple(uid.empty() || uid == input.cluster.meta.uid,
+                      backup.status.completion_time.value_or(input.now), backup.meta.name);
   };
   std::ranges::sort(backups, [&](const auto& a, const auto& b) { return order(a) > order(b); });
   return backups;
@@ -75,6 +80,11 @@ bool IsActive(const api::EtcdBackupSchedule& schedule) {
   return !schedule.spec.suspend && !schedule.meta.deleted;
 }
 
+bool Exists(const BaseBackupInput& input, const std::optional<api::LocalRef>& store) {
+  const auto is_named = [&](const auto& one) { return one.meta.name == store->name; };
+  return store && std::ranges::any_of(input.stores, is_named);
+}
+
 std::optional<api::LocalRef> StoreForBase(const BaseBackupInput& input,
                                           const std::vector<EtcdBackup>& newest_first) {
   const api::EtcdCluster& cluster = input.cluster;
@@ -87,33 +97,7 @@ std::optional<api::LocalRef> StoreForBase(const BaseBackupInput& input,
   const auto& bootstrap = cluster.spec.bootstrap;
   if (!bootstrap || bootstrap->handover.empty() || !bootstrap->restore) return std::nullopt;
   const std::optional<api::LocalRef>& store = bootstrap->restore->store_ref;
-  const auto is_named = [&](const auto& one) { return store && one.meta.name == store->name; };
-  return std::ranges::any_of(input.stores, is_named) ? store : std::nullopt;
-}
-
-// A store that still gets copies must learn of a new timeline, or a restore from it reuses
-// revisions. One that only keeps old copies must not get the current data.
-std::optional<api::LocalRef> CopyStoreForBase(const BaseBackupInput& input,
-                                              const api::LocalRef& store,
-                                              const std::vector<EtcdBackup>& newest_first) {
-  if (input.cluster.spec.archive) return input.cluster.spec.archive->copy_store_ref;
-  const auto exists = [&](const std::optional<api::LocalRef>& copy) {
-    const auto is_named = [&](const auto& one) { return one.meta.name == copy->name; };
-    return copy && std::ranges::any_of(input.stores, is_named);
-  };
-  // The safety backup of a restore cannot have a copy, so it does not count.
-  const auto newest = std::ranges::find_if(newest_first, [&](const EtcdBackup& backup) {
-    return MayBeRestored(backup) && backup.spec.store_ref == store &&
-           !backup.meta.annotations.contains(kAnnotationMadeFor);
-  });
-  if (newest != newest_first.end() && exists(newest->spec.copy_store_ref))
-    return newest->spec.copy_store_ref;
-  for (const api::EtcdBackupSchedule& schedule : input.schedules) {
-    if (!IsActive(schedule)) continue;
-    if (schedule.spec.store_ref == store && exists(schedule.spec.copy_store_ref))
-      return schedule.spec.copy_store_ref;
-  }
-  return std::nullopt;
+  return Exists(input, store) ? store : std::nullopt;
 }
 
 // `current`: the backups of the current timeline in the store, newest first.
@@ -186,7 +170,9 @@ EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& sto
                         {std::string(model::kLabelBaseBackup), cluster.meta.name}};
   backup.spec.cluster_ref.name = cluster.meta.name;
   backup.spec.store_ref = store;
-  backup.spec.copy_store_ref = CopyStoreForBase(input, store, newest_first);
+  const auto second = SecondStoreOf(cluster, store, input.schedules, newest_first);
+  const bool is_archived_there = cluster.spec.archive && cluster.spec.archive->copy_store_ref;
+  if (is_archived_there || Exists(input, second)) backup.spec.copy_store_ref = second;
   backup.spec.verify = api::VerifyMode::kRestore;
   backup.spec.deletion_policy = api::Reclaim::kDelete;
   return backup;

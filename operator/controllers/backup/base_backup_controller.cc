@@ -10,6 +10,7 @@
 #include "operator/api/names.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/backup_expiry.h"
 #include "operator/controllers/backup/cluster_schedules.h"
 #include "operator/controllers/backup/needed_backups.h"
 #include "operator/controllers/fleet_membership.h"
@@ -84,7 +85,9 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
     const auto names_it = [&](const auto& user) {
       return user.spec.store_ref == named || user.spec.copy_store_ref == named;
     };
-    return std::ranges::any_of(input.backups, names_it) ||
+    const auto& bootstrap = cluster->spec.bootstrap;
+    return (bootstrap && bootstrap->restore && bootstrap->restore->store_ref == named) ||
+           std::ranges::any_of(input.backups, names_it) ||
            std::ranges::any_of(input.schedules, names_it);
   };
   input.stores = TRY(ListObjects<api::EtcdBackupStore>(
@@ -144,12 +147,7 @@ Status BaseBackupController::Delete(const std::vector<api::EtcdBackup>& expired)
   const std::string& ns = expired.front().meta.namespace_name;
   const NeededBackups needed = TRY(NeededBackups::Read(context_.cached, ns));
   for (const api::EtcdBackup& backup : expired) {
-    if (needed.Has(backup)) continue;
-    kube::DeleteOptions options;
-    options.uid = backup.meta.uid;
-    const auto gone =
-        context_.live.Delete(resources::kEtcdBackups, {ns, backup.meta.name}, options);
-    if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
+    if (!needed.Has(backup)) TRY(ExpireBackup(context_.live, backup));
   }
   return {};
 }

@@ -5,6 +5,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/restricted.h"
+#include "operator/controllers/backup/stranded_pod_controller.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/pull_secrets.h"
@@ -90,6 +91,12 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
   if (kube::ControllerUid(job.pod) != owner_uid) return Job{};
   job.state = kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod)) : ReadJob(job.pod);
   auto* running = std::get_if<JobRunning>(&job.state);
+  if (IsStrandedPod(context_.cached, job.pod)) {
+    if (running != nullptr) running->problem = DescribeStrandedPod(job.pod);
+    if (auto* blocked = std::get_if<JobBlocked>(&job.state))
+      blocked->message = DescribeStrandedPod(job.pod);
+    return job;
+  }
   if (running == nullptr || running->started) return job;
   const auto failure = kube::FindPullFailure(
       context_.live, {context_.image.repository, context_.image.pull_secrets}, job.pod);

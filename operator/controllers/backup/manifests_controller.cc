@@ -13,6 +13,7 @@
 #include "operator/api/validate.h"
 #include "operator/cluster/act/second_store.h"
 #include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/backup/second_store_ref.h"
 #include "operator/controllers/backup/store_placement.h"
 #include "operator/controllers/backup/stored_manifests.h"
 #include "operator/controllers/fleet_membership.h"
@@ -28,11 +29,7 @@ using kube::Json;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr std::chrono::seconds kManifestsPoll{10};
-// For all clusters together, because a fleet changes many at once.
-constexpr std::size_t kManifestsPodsPerPoll = 10;
 constexpr std::chrono::seconds kManifestsDeadline{180};
-constexpr std::chrono::seconds kManifestsPauseMax{1800};
 
 struct ManifestsTarget {
   api::BackupSpec stores;
@@ -58,14 +55,13 @@ Result<std::map<std::string, ManifestsTarget>> FindManifestsTargets(
     kube::Reader& cached, const api::EtcdCluster& cluster) {
   std::map<std::string, ManifestsTarget> targets;
   std::set<std::string> in_use;
-  for (const auto& schedule : TRY(ListSchedulesOf(cached, cluster))) {
+  const auto schedules = TRY(ListSchedulesOf(cached, cluster));
+  for (const auto& schedule : schedules) {
     in_use.insert(schedule.spec.store_ref.name);
-    if (!LaterFactsOf(cluster).empty()) {
-      targets[schedule.spec.store_ref.name] = {
-          {.store_ref = schedule.spec.store_ref, .copy_store_ref = schedule.spec.copy_store_ref},
-          model::FolderOf(cluster)};
-    }
+    if (!LaterFactsOf(cluster).empty())
+      targets[schedule.spec.store_ref.name].folder = model::FolderOf(cluster);
   }
+  std::map<std::string, kube::ObjectPtr> newest;  // by store; the others need not be parsed
   for (const kube::ObjectPtr& backup :
        TRY(cached.ListByField(resources::kEtcdBackups, cluster.meta.namespace_name,
                               kClusterRefField, cluster.meta.name))) {
@@ -80,20 +76,22 @@ Result<std::map<std::string, ManifestsTarget>> FindManifestsTargets(
     target.completed = text("/status/completionTime");
     const std::string location = text("/status/location");
     target.folder = location.substr(0, location.rfind('/'));
-    target.stores.store_ref.name = store;
-    const std::string copy = text("/spec/copyStoreRef/name");
-    target.stores.copy_store_ref = copy.empty() ? std::nullopt : std::optional(api::LocalRef{copy});
+    if (kube::Annotation(*backup, kAnnotationMadeFor).empty()) newest[store] = backup;
   }
   if (const auto& archive = cluster.spec.archive) {
     in_use.insert(archive->store_ref.name);
-    ManifestsTarget& target = targets[archive->store_ref.name];
-    target.folder = model::FolderOf(cluster);
-    target.stores.store_ref = archive->store_ref;
-    if (archive->copy_store_ref) target.stores.copy_store_ref = archive->copy_store_ref;
+    targets[archive->store_ref.name].folder = model::FolderOf(cluster);
   }
   std::erase_if(targets, [&](const auto& target) {
     return target.second.folder.empty() || !in_use.contains(target.first);
   });
+  for (auto& [store, target] : targets) {
+    std::vector<api::EtcdBackup> backups;
+    if (newest.contains(store))
+      backups.push_back(TRY(api::FromJson<api::EtcdBackup>(*newest[store])));
+    target.stores.store_ref.name = store;
+    target.stores.copy_store_ref = SecondStoreOf(cluster, {store}, schedules, backups);
+  }
   return targets;
 }
 
@@ -172,43 +170,28 @@ Result<Requeue> ManifestsController::Reconcile(const kube::ObjectRef& ref) {
                                          std::string(kLabelStoresManifests) + "=" + ref.name));
   if (job.exists()) {
     TRY(Finish(*object, job));
-    return Requeue{kManifestsPoll};
+    return Requeue{PodPacer::kPoll};
   }
   if (!ServesItsSpec(*cluster, *object)) return Requeue{};
   const auto targets = TRY(FindManifestsTargets(context_.cached, *cluster));
   if (const auto first = DigestsAtUpgrade(*cluster, targets, started_); !first.empty()) {
     TRY(Record(*object, first));
-    return Requeue{kManifestsPoll};
+    return Requeue{PodPacer::kPoll};
   }
   auto stored = StoredDigestsOf(*object);
   Requeue requeue;
   for (const auto& [store, target] : targets) {
     std::string digest = ManifestsDigest(*cluster, store, target);
     if (stored[store] == digest) continue;
-    requeue = {kManifestsPoll};
+    requeue = {PodPacer::kPoll};
     if (target.has_running_backup && TRY(IsStoreOnPvc(context_.cached, {ref.ns, store}))) continue;
     // When it ends, a backup stores the manifests that it started with. So this has to be repeated.
     if (target.has_running_backup) digest += "-provisional";
-    if (stored[store] == digest || !Admit(digest)) continue;
+    if (stored[store] == digest || !pacer_.Admit(digest, context_.clock.Now())) continue;
     TRY(Start(*cluster, target.stores, target.folder, digest));
     break;
   }
   return requeue;
-}
-
-bool ManifestsController::Admit(const std::string& digest) {
-  const MutexLock lock(mutex_);
-  const auto now = context_.clock.Now();
-  while (!starts_.empty() && starts_.front() + kManifestsPoll <= now) starts_.pop_front();
-  if (starts_.size() >= kManifestsPodsPerPoll) return false;
-  std::erase_if(backoffs_,
-                [&](const auto& one) { return one.second.until + kManifestsPauseMax < now; });
-  Backoff& backoff = backoffs_[digest];
-  if (now < backoff.until) return false;
-  backoff.pause = std::clamp(backoff.pause * 2, kManifestsPoll, kManifestsPauseMax);
-  backoff.until = now + backoff.pause;
-  starts_.push_back(now);
-  return true;
 }
 
 Status ManifestsController::Start(const api::EtcdCluster& cluster, const api::BackupSpec& stores,
@@ -252,8 +235,7 @@ Status ManifestsController::Finish(const Json& cluster, const Job& job) {
       Warn(cluster, store, *failure);
     } else if (stored[store] != digest) {
       // The spec may return to the previous one, which must not wait then.
-      const MutexLock lock(mutex_);
-      backoffs_.erase(std::exchange(stored[store], digest));
+      pacer_.Forget(std::exchange(stored[store], digest));
     }
   }
   if (stored != StoredDigestsOf(cluster)) TRY(Record(cluster, stored));

@@ -12,13 +12,12 @@
 #pragma once
 
 #include <chrono>
-#include <deque>
 #include <map>
 #include <string>
 
-#include "foundation/base/mutex.h"
 #include "operator/api/backup_kinds.h"
 #include "operator/controllers/backup/job_runner.h"
+#include "operator/controllers/backup/pod_pacer.h"
 #include "operator/controllers/context.h"
 #include "operator/runtime/controller.h"
 
@@ -37,13 +36,6 @@ class ManifestsController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
-  struct Backoff {
-    io::Clock::Instant until;
-    std::chrono::seconds pause{0};
-  };
-
-  // Whether a pod for this digest may start now. If so, counts the attempt.
-  bool Admit(const std::string& digest);
   Status Start(const api::EtcdCluster& cluster, const api::BackupSpec& stores,
                const std::string& folder, const std::string& digest);
   // Records the result and deletes the pod, once it has ended.
@@ -54,9 +46,7 @@ class ManifestsController : public runtime::Reconciler {
   const Context context_;
   JobRunner runner_;
   const std::chrono::system_clock::time_point started_;
-  Mutex mutex_;
-  std::map<std::string, Backoff> backoffs_ QUORATE_GUARDED_BY(mutex_);  // by digest
-  std::deque<io::Clock::Instant> starts_ QUORATE_GUARDED_BY(mutex_);    // the recent ones
+  PodPacer pacer_;  // by digest
 };
 
 }  // namespace quorate::op::controllers::backup

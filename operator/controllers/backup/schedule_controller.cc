@@ -9,6 +9,7 @@
 #include "operator/api/names.h"
 #include "operator/api/validate.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/backup_expiry.h"
 #include "operator/controllers/backup/needed_backups.h"
 #include "operator/controllers/kept_object.h"
 #include "operator/controllers/kstatus.h"
@@ -261,12 +262,8 @@ Status ScheduleController::StartRuns(const api::EtcdBackupSchedule& schedule, Ch
 }
 
 Status ScheduleController::DeleteRun(const api::EtcdBackup& run, const std::string& why) {
-  kube::DeleteOptions options;
-  options.uid = run.meta.uid;
-  options.resource_version = run.meta.resource_version;
+  TRY(ExpireBackup(context_.live, run));
   const ObjectRef ref{run.meta.namespace_name, run.meta.name};
-  const auto gone = context_.live.Delete(resources::kEtcdBackups, ref, options);
-  if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
   log::Info("deleted a scheduled backup", {{"backup", ToString(ref)}, {"reason", why}});
   return {};
 }

@@ -105,6 +105,10 @@ bool IsStrandedPod(kube::Reader& cached, const Json& pod) {
   return node.ok() && HasFailed(*node);
 }
 
+std::string DescribeStrandedPod(const Json& pod) {
+  return "node " + kube::Text(pod, "/spec/nodeName") + " of pod " + kube::Name(pod) + " has failed";
+}
+
 Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
   // The cache has neither the pod's deadline nor its start time.
   const auto pod = TRY(kube::FindObject(context_.live, resources::kPods, ref));

@@ -20,6 +20,9 @@ namespace quorate::op::controllers::backup {
 // Whether the pod is one of this controller's, and its node is not ready.
 bool IsStrandedPod(kube::Reader& cached, const kube::Json& pod);
 
+// "node NODE of pod POD has failed"
+std::string DescribeStrandedPod(const kube::Json& pod);
+
 class StrandedPodController : public runtime::Reconciler {
  public:
   explicit StrandedPodController(const Context& context) : context_(context) {}

@@ -9,12 +9,14 @@
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
 #include "operator/cluster/act/annotate_cluster.h"
+#include "operator/cluster/status/attention.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/approval_ownership.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/cluster_schedules.h"
+#include "operator/controllers/backup/stranded_pod_controller.h"
 #include "operator/controllers/cluster/data_source.h"
 #include "operator/controllers/cluster/maintenance_windows.h"
 #include "operator/controllers/cluster/step_reader.h"
@@ -170,6 +172,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
     // can be written.
     context_.events.Record(*object, EventType::kWarning, "InvalidSpec", "Validate",
                            cluster.error().message);
+    metrics_.Waiting(resources::kEtcdClusters.kind, ref.ns, ref.name, "InvalidSpec");
     return Requeue{};
   }
   KeepApprovals(context_, resources::kEtcdClusters, ref);
@@ -298,15 +301,16 @@ void ClusterController::NoteFailure(Pass& pass, const plan::Step& step, const Er
 }
 
 Result<Requeue> ClusterController::Refused(const api::EtcdCluster& cluster, const Error& error) {
-  TRY(WriteClusterStatus(cluster, status::MakeInvalidStatus(cluster, error, context_.Now()),
-                         /*from_cache=*/true));
+  const api::ClusterStatus status = status::MakeInvalidStatus(cluster, error, context_.Now());
+  Export(cluster, status, "Stalled");
+  TRY(WriteClusterStatus(cluster, status, /*from_cache=*/true));
   return Requeue{};  // until the spec changes
 }
 
 Result<Requeue> ClusterController::Unreadable(const api::EtcdCluster& cluster, const Error& error) {
-  const Status told =
-      WriteClusterStatus(cluster, status::MakeUnknownStatus(cluster, error, context_.Now()),
-                         /*from_cache=*/true);
+  const api::ClusterStatus status = status::MakeUnknownStatus(cluster, error, context_.Now());
+  Export(cluster, status, "NotObserved");
+  const Status told = WriteClusterStatus(cluster, status, /*from_cache=*/true);
   if (!told.ok()) log::Debug("failed to write status", {{"error", told.error().message}});
   return error;
 }
@@ -320,16 +324,18 @@ Status ClusterController::Tell(const Pass& pass) {
   }
   const api::ClusterStatus status = status::MakeStatus(pass.desired, pass.observed, pass.plan,
                                                        pass.outcome, told, context_.Now());
-  ExportConditions(pass.cluster, status);
+  const plan::View view(pass.desired, pass.observed, context_.Now());
+  Export(pass.cluster, status, status::FindAttention(view, pass.plan, status));
   metrics_.ClusterBackups(pass.cluster.meta.namespace_name, pass.cluster.meta.name,
                           backup::FiguresOf(backups, pass.cluster));
   TRY(WriteMemberStatuses(pass, status));
   return WriteClusterStatus(pass.cluster, status, pass.from_cache);
 }
 
-void ClusterController::ExportConditions(const api::EtcdCluster& cluster,
-                                         const api::ClusterStatus& status) {
+void ClusterController::Export(const api::EtcdCluster& cluster, const api::ClusterStatus& status,
+                               const std::optional<std::string>& attention) {
   const api::ObjectMeta& meta = cluster.meta;
+  metrics_.Waiting(resources::kEtcdClusters.kind, meta.namespace_name, meta.name, attention);
   // Most conditions are absent while they are false.
   for (const api::Condition& before : cluster.status.conditions) {
     if (status::FindCondition(status.conditions, before.type) != nullptr) continue;
@@ -414,7 +420,12 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
     }
     backup::ArchiveSummary archive =
         backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, context_.Now());
-    if (options_.archives != nullptr) archive.blocker = options_.archives->BlockerOf(cluster);
+    if (options_.archives != nullptr) {
+      archive.blocker = options_.archives->BlockerOf(cluster);
+      options_.archives->KeepWindow(cluster, context_.clock.WallNow(), archive);
+    }
+    if (pod && backup::IsStrandedPod(context_.cached, *pod))
+      archive.blocker = "the archive has stopped, because " + backup::DescribeStrandedPod(*pod);
     backup::AddArchive(archive, summary);
   }
   return summary;

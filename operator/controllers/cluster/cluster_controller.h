@@ -31,8 +31,8 @@ namespace quorate::op::controllers::cluster {
 class ClusterController : public runtime::Reconciler {
  public:
   struct Options {
-    std::chrono::milliseconds poll_period{10'000};     // no watch reports the members' state
-    const backup::ArchiveReports* archives = nullptr;  // nullptr: those on the pods count
+    std::chrono::milliseconds poll_period{10'000};  // no watch reports the members' state
+    backup::ArchiveReports* archives = nullptr;     // nullptr: those on the pods count
   };
 
   ClusterController(const Context& context, ClusterWorld& world, runtime::Metrics& metrics,
@@ -71,7 +71,8 @@ class ClusterController : public runtime::Reconciler {
   Status WriteClusterStatus(const api::EtcdCluster& cluster, const api::ClusterStatus& status,
                             bool from_cache);
   Status WriteMemberStatuses(const Pass& pass, const api::ClusterStatus& cluster);
-  void ExportConditions(const api::EtcdCluster& cluster, const api::ClusterStatus& status);
+  void Export(const api::EtcdCluster& cluster, const api::ClusterStatus& status,
+              const std::optional<std::string>& attention);
   runtime::Requeue NextLook(const Pass& pass) const;
   Result<status::BackupSummary> Backups(const api::EtcdCluster& cluster);
 

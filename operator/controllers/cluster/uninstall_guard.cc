@@ -51,12 +51,17 @@ Status SyncGuardObject(kube::Client& live, kube::Reader& cached, const api::Etcd
   }
   const kube::Json owner =
       kube::OwnerReference(kube::resources::kEtcdClusters, api::ToJson(cluster));
-  if (!guards.empty()) return kube::Adopt(live, budgets, *guards.front(), owner);
+  if (!guards.empty()) {
+    TRY(kube::Adopt(live, budgets, *guards.front(), owner));
+    if (kube::Find(*guards.front(), "/spec/selector") != nullptr) return {};
+  }
   kube::Json guard = kube::MakeObject(budgets, {meta.namespace_name, meta.name + "." + kComponent});
   guard["metadata"]["labels"] = api::ClusterLabels(meta.name, api::IdentityOf(cluster));
   guard["metadata"]["labels"][std::string(api::kLabelComponent)] = kComponent;
   guard["metadata"]["ownerReferences"] = kube::Json::array({owner});
   guard["spec"]["maxUnavailable"] = 1;
+  // No pod has this label. Kyverno's policies for budgets fail on one without a selector.
+  guard["spec"]["selector"]["matchLabels"][std::string(api::kLabelComponent)] = kComponent;
   TRY(live.Apply(budgets, guard, {}));
   return {};
 }

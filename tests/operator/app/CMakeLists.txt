@@ -17,7 +17,7 @@ quorate_test(operator_malformed SOURCES malformed_test.cc USES scene operator_ap
 add_test(NAME seeds.malformed_objects COMMAND operator_malformed_test)
 set_tests_properties(seeds.malformed_objects PROPERTIES LABELS slow TIMEOUT 1800 ENVIRONMENT QUORATE_RUNS=100000)
 quorate_test(operator_release SOURCES release_test.cc release_deletion_test.cc image_test.cc platform_test.cc
-    root_password_test.cc node_loss_test.cc
+    root_password_test.cc node_loss_test.cc tracking_test.cc waiting_test.cc
   USES scene operator_app operator_access operator_kube base
     operator_controllers operator_controllers_auth operator_pki
   LINKS vendor::json vendor::mimalloc LABELS sim)

@@ -112,6 +112,9 @@ TEST_F(NodeLossTest, AnArchiverWithASingleNodeVolumeStaysAndSaysWhy) {
   scene_.Pass(120);
   EXPECT_EQ(NodeOf("a-archive"), node);
   EXPECT_THAT(Warnings("NodeLost"), ElementsAre(HasSubstr("PVC backups is not ReadWriteMany")));
+  EXPECT_THAT(kube::Text(scene_.Cluster(), "/status/summary"), HasSubstr("BackupsFailing"));
+  EXPECT_THAT(scene_.Cluster()["status"]["conditions"].dump(),
+              HasSubstr("the archive has stopped, because node " + node));
 }
 
 TEST_F(NodeLossTest, NothingIsRemovedWhileNoNodeIsReady) {
@@ -129,6 +132,40 @@ TEST_F(NodeLossTest, ABackupCompletesOnAnotherNode) {
         return kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/phase") == "Completed";
       },
       60));
+}
+
+// The pod cannot be removed, and no kubelet enforces its deadline.
+TEST_F(NodeLossTest, TheDeadlineEndsAnAttemptThatStaysOnItsNode) {
+  SetAccessMode("ReadWriteOnce");
+  const std::string node = NodeOf(StartEndlessBackup());
+  const auto field = [&](const char* pointer) {
+    return kube::Text(scene_.Get(resources::kEtcdBackups, "b"), pointer);
+  };
+  scene_.nodes.StopNode(node);
+  scene_.Pass(400);
+  EXPECT_THAT(field("/status/message"), HasSubstr("node " + node));
+  scene_.clock().Advance(std::chrono::minutes(26));
+  EXPECT_TRUE(scene_.Until([&] { return field("/status/podName") == "b-2"; }, 60))
+      << field("/status/message");
+}
+
+TEST_F(NodeLossTest, AScheduleGoesOnAfterItsRunHasLostItsNode) {
+  std::string lost;
+  scene_.nodes.run_job = [&, usual = scene_.nodes.run_job](const Json& pod) {
+    if (!kube::Name(pod).starts_with("often-")) return usual(pod);
+    if (lost.empty()) lost = PlaceOf(pod).second;
+    return PlaceOf(pod).second == lost ? std::nullopt : usual(pod);
+  };
+  scene_.Put(
+      resources::kEtcdBackupSchedules, "often",
+      {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}, {"schedule", "* * * * *"}});
+  ASSERT_TRUE(scene_.Until([&] { return !lost.empty(); }));
+  scene_.nodes.StopNode(lost);
+  scene_.Pass(200);
+  const auto backups = scene_.api.All(resources::kEtcdBackups, "default");
+  EXPECT_GE(std::ranges::count(backups, "Completed",
+                               [](const Json& one) { return kube::Text(one, "/status/phase"); }),
+            3);
 }
 
 TEST_F(NodeLossTest, APodThatWritesKeysStaysUntilItsDeadline) {

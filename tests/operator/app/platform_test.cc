@@ -83,6 +83,21 @@ TEST_F(PlatformTest, MembersOfAnEarlierReleaseAreReportedButStayInTheirZone) {
   EXPECT_EQ(scene_.Names(resources::kEtcdMembers), members);
 }
 
+TEST_F(PlatformTest, NoMemberMovesToAZoneInWhichItsClassHasNoVolumes) {
+  Json storage = kube::MakeObject(resources::kStorageClasses, {"", "zonal"});
+  storage["allowedTopologies"] = Json::parse(
+      R"([{"matchLabelExpressions": [{"key": "topology.kubernetes.io/zone", "values": ["a"]}]}])");
+  scene_.api.Put(resources::kStorageClasses, storage);
+  scene_.Apply(3);
+  scene_.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = "zonal"; });
+  Scale(3);
+  const auto members = scene_.Names(resources::kEtcdMembers);
+  SetZones("aaa", "b");
+  scene_.Pass(120);
+  EXPECT_EQ(Status("summary"), "Ready");
+  EXPECT_EQ(scene_.Names(resources::kEtcdMembers), members);
+}
+
 TEST_F(PlatformTest, ThereIsNoWarningWhereNoZoneWouldBeBetter) {
   Scale(3);
   const auto members = scene_.Names(resources::kEtcdMembers);

@@ -60,6 +60,7 @@ class Scene {
   std::vector<std::string> Names(const kube::Resource& resource) const;
   std::map<std::string, std::uint64_t> Ids() const;  // of the members, by name
   std::string Metrics() const { return operators_.front()->wiring->metrics().Render(); }
+  kube::Reader& cached() { return operators_.front()->wiring->loops().caches(); }
   sim::Clock& clock() { return clock_; }
   sim::EtcdServers& servers() { return servers_; }
   // Belongs to the running operator, and is replaced when that restarts.

@@ -46,6 +46,23 @@ class ArchiveReplacementTest : public BackupTest {
   std::string first_;
 };
 
+// The status had the end of a current archive only to within ten minutes.
+TEST(ArchiveReportsTest, TheWindowKeepsItsLastEndWhenThePodIsGone) {
+  const api::Time begin{std::chrono::hours(1)};
+  const api::Time end = begin + std::chrono::minutes(9);
+  backup::ArchiveReports reports;
+  backup::ArchiveSummary reported{
+      .first = begin, .latest = end, .revision = 150, .is_reported = true};
+  reports.KeepWindow({}, end, reported);
+  backup::ArchiveSummary of_status{.first = begin, .latest = begin, .revision = 99};
+  reports.KeepWindow({}, end, of_status);
+  EXPECT_EQ(of_status.latest, end);
+  EXPECT_EQ(of_status.revision, 150);
+  reported.latest = begin;  // the archiver has found damage
+  reports.KeepWindow({}, end, reported);
+  EXPECT_EQ(reported.latest, begin);
+}
+
 TEST_F(ArchiveReplacementTest, ARotatedSecretReachesThePod) {
   EXPECT_EQ(Settle(), first_);
   RotateSecret();

@@ -107,6 +107,7 @@ TEST_F(ArchivePodTest, AClusterHasOnePodWhileItWantsAnArchive) {
     EXPECT_NE(command.find(word), std::string::npos) << word << " in " << command;
   }
   EXPECT_EQ(kube::ControllerUid(Pod()), cluster_uid_);
+  EXPECT_EQ(kube::Annotation(Pod(), "cluster-autoscaler.kubernetes.io/safe-to-evict"), "true");
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"].erase("archive"); });
   Reconcile();

@@ -92,6 +92,33 @@ std::optional<std::string> DataModel::FindDeletedAmongNewestScheduled(std::size_
   return std::nullopt;
 }
 
+void DataModel::Retain(const std::string& location) {
+  const auto found = std::ranges::find_if(
+      scheduled_, [&](const std::string& key) { return key.starts_with(location + "/"); });
+  CHECK(found != scheduled_.end() && scheduled_before_undo_ == 0);
+  retained_.push_back(*found);
+  scheduled_.erase(found);
+}
+
+std::optional<std::string> DataModel::FindDeletedRetained() {
+  ForgetDeletedObjects();
+  for (const std::string& key : retained_) {
+    if (std::ranges::count(intact_, key, &Object::key) == 0) return key;
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> DataModel::ListScheduled(const std::string& folder, WriteId state) {
+  ForgetDeletedObjects();
+  std::vector<std::string> keys;
+  for (const Object& object : intact_) {
+    if (object.store == kFirstStore && object.key.starts_with(folder + "/") &&
+        std::ranges::count(scheduled_, object.key) > 0 && Includes(state, *object.writes.begin()))
+      keys.push_back(object.key);
+  }
+  return keys;
+}
+
 void DataModel::AddSegment(const std::string& key, std::set<WriteId> writes) {
   intact_.push_back({kFirstStore, key, false, std::move(writes)});
 }

@@ -74,6 +74,11 @@ class DataModel {
   std::optional<WriteId> StateOfBackup(const std::string& location) const;
   // The key of a snapshot that is gone, although fewer than `count` scheduled ones came after it.
   std::optional<std::string> FindDeletedAmongNewestScheduled(std::size_t count);
+  // The user has exempted this scheduled backup from retention.
+  void Retain(const std::string& location);
+  std::optional<std::string> FindDeletedRetained();
+  // The stored scheduled snapshots below `folder` that `state` includes, oldest first.
+  std::vector<std::string> ListScheduled(const std::string& folder, WriteId state);
   // Retention ranks the backups of an undone timeline below those of the one that continues.
   void NoteUndo() { scheduled_before_undo_ = scheduled_.size(); }
 
@@ -102,6 +107,7 @@ class DataModel {
   std::vector<Object> intact_;              // oldest first
   std::map<std::string, WriteId> backups_;  // by location
   std::vector<std::string> scheduled_;      // keys of snapshots, oldest first
+  std::vector<std::string> retained_;       // likewise
   std::size_t scheduled_before_undo_ = 0;
   bool has_lost_objects_ = false;
   bool store_reachable_ = true;

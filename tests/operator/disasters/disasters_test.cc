@@ -74,6 +74,8 @@ std::unique_ptr<Drill> RunRandomDisasters(sim::Prng& random) {
     if (!drill->is_over()) CauseDisaster(*drill, random);
     if (random.Chance(500)) drill->StopOtherSite();
   }
+  if (!drill->is_over() && random.Chance(250)) drill->DeleteBackupObjects();
+  if (!drill->is_over() && random.Chance(400)) drill->AwaitRetention();
   return drill;
 }
 
@@ -311,6 +313,8 @@ TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
                                                   {"a stated loss is true", 20},
                                                   {"restore: exact", 10},
                                                   {"choice: Recover", 3},
+                                                  {"old backups have expired", 3},
+                                                  {"deleted EtcdBackups come back", 10},
                                                   {"re-creation: newest, from the store", 10}};
   RunSeeds(4, per_hundred, RunRandomDisasters);
 }

@@ -13,8 +13,8 @@
 // writes.
 //
 // drill.cc has the disasters that an EtcdCluster object survives, and recreation.cc has the others.
-// planned_stops.cc and moves.cc have the planned events. user.cc has the user, and oracle.cc the
-// comparisons.
+// planned_stops.cc and moves.cc have the planned events, and retention.cc the expiry of backups.
+// user.cc has the user, and oracle.cc the comparisons.
 //
 // Thread: one.
 #pragma once
@@ -100,6 +100,12 @@ class Drill {
   void RollBackVolumes(bool with_objects, bool copies_are_closed);
   // The Kubernetes is lost without a closing, and the manifests are applied at the peer.
   void FailOver();
+
+  void DeleteBackupObjects();  // all of them, while the cluster is protected
+  void RetainScheduledBackup();
+  // After enough runs, the store must have no more scheduled backups than the schedule keeps.
+  void AwaitRetention();
+  void ExpectNoExpiry(std::uint64_t for_seconds);  // of the backups that it has scheduled so far
 
   void HibernateAndWake(const PlannedStop& stop);  // it wakes without the store
   void DeleteWithFinalBackup(bool hibernates_first, std::uint64_t outage_seconds);  // and its PVCs

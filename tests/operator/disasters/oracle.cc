@@ -157,6 +157,12 @@ void Drill::CheckStatedLoss(const Json& choice, WriteId state) {
   const std::vector<WriteId> lost = ledger_.FindMissing(state, last_write_);
   const std::string id = kube::Text(choice, "/id");
   const std::string text = kube::Text(choice, "/description");
+  const std::string loses = kube::Text(choice, "/loses");
+  if (!loses.empty()) Count("a choice says that it loses " + loses);
+  if (loses == "Nothing" && expected_.at_least > state && !has_unseen_copy_)
+    return Fail("choice " + id + " loses " + Describe(expected_.at_least) + ", but says Nothing");
+  if (loses == "NothingKnown" && model_.Includes(last_write_, state) && FindNewestStored() > state)
+    return Fail("choice " + id + " loses " + Describe(FindNewestStored()) + ", which is stored");
   const auto time = FindStatedTime(text);
   if (!time || lost.empty()) return;
   Count("a stated loss is true");

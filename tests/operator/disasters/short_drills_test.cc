@@ -31,6 +31,49 @@ TEST(ShortDrillTest, RetentionLeavesTheArchiveRestorable) {
   ExpectToPass(drill);
 }
 
+// The third EtcdCluster knew only the first UID and its own.
+TEST(ShortDrillTest, BackupsExpireAfterTwoReinstalls) {
+  Drill drill(1, {.replicas = 1, .archives = false});
+  for (int install = 0; install < 2; ++install) {
+    drill.Work(130);
+    drill.DeleteAndApply({});
+  }
+  drill.AwaitRetention();
+  ExpectToPass(drill);
+}
+
+TEST(ShortDrillTest, BackupsExpireAfterRebuildsUnlessTheyAreRetained) {
+  for (const bool archives : {false, true}) {
+    Drill drill(1, {.replicas = 1, .archives = archives, .encrypts = true, .copies = true});
+    drill.RetainScheduledBackup();
+    for (int rebuild = 0; rebuild < 2; ++rebuild) {
+      drill.Work(130);
+      drill.Rebuild();
+    }
+    drill.AwaitRetention();
+    ExpectOutcomes(drill, {"old backups have expired"});
+  }
+}
+
+// Its schedule has the same name, and its origin is the folder of the original.
+TEST(ShortDrillTest, ARehearsalDeletesNoBackupOfTheOriginal) {
+  Drill drill(1, {.replicas = 1, .archives = false});
+  drill.Work(kUntilRetentionRuns);
+  drill.StartRehearsal(false);
+  drill.SuspendSchedule();
+  drill.TakeBackup();
+  drill.ExpectNoExpiry(kUntilRetentionRuns);
+  ExpectToPass(drill);
+}
+
+TEST(ShortDrillTest, DeletingTheEtcdBackupsOfAProtectedClusterLosesNothing) {
+  Drill drill(1, {.replicas = 1, .copies = true});
+  drill.Work(130);
+  drill.DeleteBackupObjects();
+  drill.AwaitRetention();
+  ExpectOutcomes(drill, {"deleted EtcdBackups come back", "old backups have expired"});
+}
+
 TEST(ShortDrillTest, ALaggingSurvivorIsNotTheFirstChoice) {
   Drill drill(1, {});
   drill.Work(30);

@@ -454,6 +454,16 @@ spec:
                         description: >-
                           How many revisions the plan discards, of those that a member or a backup store still knows.
                           After a loss, this is a lower bound. Unset if the number is unknown.
+                      loses:  # cpp: optional
+                        title: KnownLoss
+                        type: string
+                        description: >-
+                          Nothing: the plan keeps every acknowledged write. NothingKnown: it keeps every write that a
+                          member or a backup store still knows, but lost members may have had later ones. Unset
+                          otherwise.
+                        enum:
+                          - Nothing
+                          - NothingKnown
                       undoable:
                         type: boolean
                         description: Whether the cluster can go back afterwards.

@@ -28,6 +28,7 @@
 #include "operator/cluster/plan/growth.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/memory.h"
+#include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
 namespace quorate::op::plan {
@@ -98,7 +99,7 @@ Verdict ComeBackSealed(const View& view) {
   const PodFacts* pod = seed->pod();
   const std::string why = "the cluster is bootstrapped; its pod is being recreated";
   if (pod && pod->terminating) {
-    return kBootstrap.Wait(name, why, "pod " + pod->name + " to terminate");
+    return kBootstrap.Wait(name, why, PodDeletionWait(*pod));
   }
   if (pod && (pod->phase == PodPhase::kPending || pod->phase == PodPhase::kRunning)) {
     return kBootstrap.WaitBriefly(view, name, why,
@@ -133,7 +134,7 @@ Verdict Discard(const MemberView& seed) {
   const std::string why = seed.slot->object.spec.leave->message;
   const VolumeFacts* volume = seed.volume();
   if (const PodFacts* pod = seed.pod()) {
-    if (pod->terminating) return kBootstrap.Wait(name, why, "pod " + name + " to terminate");
+    if (pod->terminating) return kBootstrap.Wait(name, why, PodDeletionWait(*pod));
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, why, {"DeleteSlot " + name});
   }
   if (volume && volume->terminating) {

@@ -10,6 +10,7 @@
 #include "operator/cluster/plan/closing.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/planned_stop.h"
+#include "operator/cluster/plan/rules/recovery.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -59,8 +60,7 @@ Verdict Hibernate(const View& view) {
   Verdict offer = AwaitStores(view, kHibernate, reason);
   if (offer && (offer->step() || !AsksToReopen(view))) return offer;
   if (AsksToReopen(view)) return AwaitReopening(view, reason);
-  if (stopping)
-    return kHibernate.Wait(stopping->name, reason, "pod " + stopping->name + " to terminate");
+  if (stopping) return kHibernate.Wait(stopping->name, reason, PodDeletionWait(*stopping));
   if (doomed) {
     return kHibernate.Wait(
         doomed->name,

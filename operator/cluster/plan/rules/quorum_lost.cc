@@ -2,8 +2,10 @@
 // RecreatePod keeps starting pods on their own volumes, and this rule waits. If the quorum is lost
 // for good, the status says how to go on from the member that is left (Recover), or how to save its
 // data.
+#include <algorithm>
 #include <set>
 
+#include "foundation/base/strings.h"
 #include "operator/api/names.h"
 #include "operator/cluster/plan/approval.h"
 #include "operator/cluster/plan/choices.h"
@@ -20,26 +22,37 @@ namespace {
 
 constexpr PlanMaker kQuorumLost{"quorum lost", api::Operation::kBlocked};
 
-// The data of these members is not known to be lost.
-std::string HintFor(const View& view) {
-  std::string nodes;
-  std::set<std::string> named;
+// The data of the members on these nodes is not known to be lost.
+std::vector<std::string> SilentNodes(const View& view) {
+  std::set<std::string> nodes;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
-    if (!view.IsVoter(member) || pod == nullptr || !pod->node_silent_since) continue;
-    if (!named.insert(pod->node).second) continue;
-    nodes += (nodes.empty() ? "" : ", ") + pod->node;
+    if (view.IsVoter(member) && pod != nullptr && pod->node_silent_since) nodes.insert(pod->node);
   }
-  if (nodes.empty()) return "";
-  return "; bring back " + nodes +
-         ". If a machine is permanently lost, power it off and run kubectl delete node: a network "
-         "volume can then attach elsewhere, and a local volume counts as lost after "
-         "spec.repair.gracePeriod, so that a quorum recovery can be offered";
+  return {nodes.begin(), nodes.end()};
+}
+
+// A network volume can attach elsewhere once its Node is deleted, and a local one counts as lost.
+std::string WaitForNodes(const std::vector<std::string>& nodes) {
+  return strings::Join(nodes, ", ") + " to return. If " +
+         (nodes.size() == 1 ? "it cannot, power it" : "they cannot, power them") +
+         " off and run: kubectl delete node " + strings::Join(nodes, " ");
+}
+
+std::string DescribeGracePeriod(const View& view) {
+  const auto is_stranded = [&](const MemberView& member) {
+    return view.IsVoter(member) && member.volume() && member.volume()->no_usable_node;
+  };
+  if (std::ranges::none_of(view.members(), is_stranded)) return "";
+  return "; a volume whose Node is deleted counts as lost after spec.repair.gracePeriod";
 }
 
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
-  std::string restart = "members to restart on their volumes" + HintFor(view);
+  const std::vector<std::string> nodes = SilentNodes(view);
+  std::string restart = nodes.empty()
+                            ? "members to restart on their volumes" + DescribeGracePeriod(view)
+                            : WaitForNodes(nodes);
   for (const MemberView& member : view.members()) restart += DescribeDelayedUpdate(view, member);
   if (!view.desired().history.old_members.returning.empty()) {
     const auto undo = UndoRecoveryChoice(view);
@@ -48,7 +61,9 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
            "; to revert to the members that ran before them: " + ApprovalHint(view, undo->id);
   }
   if (outlook.failed.empty() || view.list_known()) return restart;
-  if (!outlook.IsPermanentlyLost()) return "the other members to respond" + HintFor(view);
+  if (!outlook.IsPermanentlyLost())
+    return nodes.empty() ? "the other members to respond" + DescribeGracePeriod(view)
+                         : WaitForNodes(nodes);
   const MemberView* survivor = outlook.survivor;
   if (!outlook.undecided.empty()) {
     return outlook.undecided +
@@ -62,14 +77,6 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   return "you to save the data of each responding member, and restore the backup with the highest "
          "revision into a new cluster (bootstrap.restore); the operator does not recover from " +
          survivor->name + " automatically, because " + outlook.obstacle;
-}
-
-// Which members are lost, if that is known.
-std::string DescribeLoss(const View& view, const QuorumAssessment& outlook) {
-  const bool undoing = !view.desired().history.old_members.returning.empty();
-  if (undoing || outlook.failed.empty() || view.list_known()) return "";
-  return "; " + outlook.failed + " cannot recover" +
-         (outlook.IsPermanentlyLost() ? "" : ", but the others are enough for a quorum");
 }
 
 // This wait outranks those of the rules whose steps were refused, so it reports for them.
@@ -88,6 +95,25 @@ void ReportRejectedPods(const View& view, Plan& wait) {
       wait.look_again = view.now() + std::chrono::seconds(1);
     }
   }
+}
+
+std::string DescribeOutage(const View& view, const QuorumAssessment& outlook) {
+  std::string reason = "the cluster is down: ";
+  if (outlook.answering >= View::Quorum(outlook.voters)) {
+    reason += "enough voters are running, but they have no leader or respond too slowly";
+  } else if (outlook.voters == 1) {
+    reason += "the only voter is not running";
+  } else {
+    reason += std::to_string(outlook.answering) + " of " + Count(outlook.voters, "voter") +
+              " are running";
+  }
+  // With a command to run, the members' symptoms are left to the condition Degraded.
+  const bool has_command =
+      LossOf(view) || (!SilentNodes(view).empty() && !outlook.IsPermanentlyLost());
+  if (has_command && !IsSourceGone(view)) return reason;
+  if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
+  // The page is named here, because the message may end with a command that users copy.
+  return reason + "; see docs/troubleshoot/quorum-loss.md";
 }
 
 Plan WaitForAccess(const View& view) {
@@ -113,19 +139,7 @@ Verdict QuorumLost(const View& view) {
     return PlannedDowntime(view).Mark(
         kQuorumLost.WaitBriefly(view, "", "enough voters are running", "a leader"));
   const QuorumAssessment outlook = AssessQuorum(view);
-  const bool alone = outlook.voters == 1 && outlook.answering == 0;
-  std::string reason = alone ? "the only voter is not running"
-                             : std::to_string(outlook.answering) + " of " +
-                                   Count(outlook.voters, "voter") + " are running, " +
-                                   std::to_string(View::Quorum(outlook.voters)) +
-                                   " are needed for quorum";
-  if (outlook.answering >= View::Quorum(outlook.voters)) {
-    reason = "enough voters are running, but they have no leader or respond too slowly";
-  }
-  reason += "; no member is removed";
-  if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
-  // The page is named here, because the message may end with a command that users copy.
-  reason += DescribeLoss(view, outlook) + "; see docs/troubleshoot/quorum-loss.md";
+  const std::string reason = DescribeOutage(view, outlook);
   Plan wait = kQuorumLost.Wait("", reason, WayOut(view, outlook));
   const bool undoing = !view.desired().history.old_members.returning.empty();
   if (!outlook.IsPermanentlyLost() && !undoing) ReportRejectedPods(view, wait);

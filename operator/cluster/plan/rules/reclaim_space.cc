@@ -3,9 +3,9 @@
 // again.
 //
 // It compacts up to the revision at which it first saw the alarm. Watchers and the archiver get
-// some time to read that history first (kCompactionDelay); only deletions are written in the
+// some time to read that history first (CompactionDelay); only deletions are written in the
 // meantime. Progress is recorded in status.fullStore (full_store.h). If the live keys alone fill
-// the quota, the user must act. As soon as keys are deleted, the same procedure starts again.
+// the quota, the user is asked at once. As soon as enough are deleted, the procedure starts.
 //
 // A full volume is handled differently: nothing is compacted, but the alarm is disarmed once the
 // volume has free space again.
@@ -26,7 +26,6 @@ namespace {
 constexpr const char* kReclaimRule = "reclaim space";
 constexpr PlanMaker kReclaim{kReclaimRule, api::Operation::kMakeRoom};
 constexpr PlanMaker kReclaimStalled{kReclaimRule, api::Operation::kNone};
-constexpr auto kCompactionDelay = std::chrono::minutes(1);
 constexpr auto kShrinksWithin = std::chrono::minutes(2);
 constexpr const char* kStoreIsFull = "the database has reached its quota and rejects writes";
 
@@ -44,8 +43,24 @@ Verdict DefragmentAfterCompaction(const View& view, const api::FullStoreStatus& 
       view, kReclaim, std::string(kStoreIsFull) + "; its history was compacted", *record.compacted);
 }
 
+// No member can see a watcher that is just reconnecting, so there is always some delay.
+std::chrono::seconds CompactionDelay(const View& view) {
+  const auto& database = view.observed().database;
+  const bool is_read = database && database->watchers_are_current &&
+                       (!view.spec().archive || MemoryOf(view.desired()).backup.archive_current);
+  return std::chrono::seconds(is_read ? 10 : 60);
+}
+
+Plan AskForSpace(const View& view, const std::string& cause) {
+  Plan wait = kReclaimStalled.Wait<WaitingForUser>(
+      "", std::string(kStoreIsFull) + cause + DescribeLargestPrefixes(view),
+      "keys to be deleted, or " + QuotaFieldsOf(view.spec()) + " to be raised");
+  if (IsFullOfLiveKeys(view)) wait.look_again = view.now() + std::chrono::seconds(3);
+  return wait;
+}
+
 Plan AwaitCompaction(const View& view, Time since, std::int64_t revision) {
-  const Time due = since + kCompactionDelay;
+  const Time due = since + CompactionDelay(view);
   Plan wait = kReclaim.Wait(
       "",
       std::string(kStoreIsFull) + "; its history up to revision " + std::to_string(revision) +
@@ -58,10 +73,11 @@ Plan AwaitCompaction(const View& view, Time since, std::int64_t revision) {
 }
 
 Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
+  if (IsFullOfLiveKeys(view)) return AskForSpace(view, ", and a compaction cannot help");
   if (!record.since || NeedsAnotherCompaction(view)) {
     return AwaitCompaction(view, view.now(), RevisionOf(view));
   }
-  if (*record.since + kCompactionDelay > view.now()) {
+  if (!record.compacted && *record.since + CompactionDelay(view) > view.now()) {
     return AwaitCompaction(view, *record.since, record.revision);
   }
   if (!record.compacted) {
@@ -76,9 +92,7 @@ Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
     return kReclaim.WaitBriefly(view, "", std::string(kStoreIsFull) + "; its history was compacted",
                                 "the database to shrink");
   }
-  return kReclaimStalled.Wait<WaitingForUser>(
-      "", std::string(kStoreIsFull) + ", and it is still too large after compaction",
-      "keys to be deleted, or " + QuotaFieldsOf(view.spec()) + " to be raised");
+  return AskForSpace(view, ", and it is still too large after compaction");
 }
 
 }  // namespace

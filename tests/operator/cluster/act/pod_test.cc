@@ -176,6 +176,7 @@ TEST_F(RestorePodTest, ReachesTheStoreAsItsTestDidAndRunsWhereTheMemberWill) {
   store_.spec.pod.spec.json = R"({"hostAliases": [{"ip": "10.0.0.9"}],
       "nodeSelector": {"pool": "batch"},
       "containers": [{"name": "quoratectl", "env": [{"name": "AWS_PROFILE", "value": "x"}]}]})";
+  observed_.restore.is_store_reached = true;
   JobSpec job{.owner = api::ToJson(desired_.cluster),
               .placement = PlacementOf(desired_.cluster, api::UserIds::kFixed),
               .command = {"verify"}};
@@ -201,6 +202,34 @@ TEST_F(RestorePodTest, HasTheMembersPriority) {
   EXPECT_FALSE(RestorePod()["spec"].contains("priorityClassName"));
   desired_.cluster.spec.scheduling.priority_class_name = "high";
   EXPECT_EQ(RestorePod()["spec"]["priorityClassName"], "high");
+}
+
+TEST_F(RestorePodTest, RunsAsTheUserOfTheMembersContainer) {
+  desired_.cluster.spec.pod.spec.json =
+      R"({"containers": [{"name": "server", "securityContext": {"runAsUser": 1001}}]})";
+  JobSpec job{.owner = api::ToJson(desired_.cluster),
+              .placement = PlacementOf(desired_.cluster, api::UserIds::kFixed),
+              .command = {"verify"}};
+  RunAsMember(desired_.spec(), job);
+  const Json wanted = Make(Existing())["spec"]["containers"][0]["securityContext"];
+  EXPECT_EQ(wanted["runAsUser"], 1001);
+  EXPECT_EQ(RestorePod()["spec"]["containers"][0]["securityContext"], wanted);
+  EXPECT_EQ(MakeJobPod(job, store_)["spec"]["containers"][0]["securityContext"], wanted);
+}
+
+TEST_F(RestorePodTest, HasAnyFieldOfTheMemberAndNoneThatPlacesTheStoresPods) {
+  desired_.cluster.spec.pod.spec.json = R"({"hostUsers": false, "os": {"name": "linux"}})";
+  store_.spec.pod.spec.json = R"({"schedulingGates": [{"name": "batch"}], "hostUsers": true})";
+  const Json spec = RestorePod()["spec"];
+  EXPECT_EQ(spec.at("hostUsers"), false);
+  EXPECT_TRUE(spec.contains("os"));
+  EXPECT_FALSE(spec.contains("schedulingGates"));
+}
+
+TEST_F(RestorePodTest, HasTheMembersLabelsBesideTheAccountOfAnUntestedStore) {
+  store_.spec.service_account_name = "backup";
+  EXPECT_EQ(RestorePod()["spec"]["serviceAccountName"], "backup");
+  EXPECT_EQ(kube::Label(RestorePod(), "team"), "shop");
 }
 
 TEST_F(RestorePodTest, HasTheGroupsOfBothTheMemberAndTheStore) {

@@ -28,6 +28,10 @@ TEST(UpkeepTest, ARefusedDeletionGuardIsInTheStatusAndHoldsUpNothing) {
   cluster.api.SetAdmission(nullptr);
   cluster.Pass();
   EXPECT_THAT(cluster.Status()["conditions"].dump(), testing::Not(HasSubstr("SpecPartlyIgnored")));
+  // Kyverno's policies for budgets fail on one without these.
+  const Json guard =
+      cluster.api.Peek(resources::kPodDisruptionBudgets, {"db", "a.deletion-protection"});
+  EXPECT_FALSE(kube::TextMap(guard, "/spec/selector/matchLabels").empty());
 }
 
 // The store used to be unprotected until its own controller happened to look at it again.

@@ -5,7 +5,7 @@ quorate_test_library(explored SOURCES events.cc symbol_table.cc model.cc model_f
 
 quorate_test(operator_plan SOURCES self_healing_test.cc desired_test.cc encryption_test.cc explore_test.cc scene.cc
   scene_cluster.cc situations_test.cc transcript_test.cc
-  USES explored operator_plan LINKS vendor::mimalloc LABELS unit)
+  USES explored operator_plan operator_status LINKS vendor::mimalloc LABELS unit)
 
 quorate_test(operator_states APART SOURCES states_test.cc USES explored operator_plan LINKS vendor::mimalloc LABELS sim TIMEOUT 360 COST 15)
 # More than 2x10^7 states.

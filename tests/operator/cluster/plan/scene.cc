@@ -13,6 +13,8 @@
 #include "operator/api/names.h"
 #include "operator/cluster/plan/choices.h"
 #include "operator/cluster/plan/plan.h"
+#include "operator/cluster/status/attention.h"
+#include "operator/cluster/status/cluster_status.h"
 #include "operator/model/urls.h"
 #include "tests/operator/cluster/plan/scene_cluster.h"
 #include "tests/operator/cluster/plan/words.h"
@@ -91,7 +93,16 @@ class Scene {
               (discarded ? " Discards " + std::to_string(*discarded) + "." : "") +
               (choice.warning.empty() ? "" : " " + choice.warning) + "\n";
     }
-    return text;
+    return text + DescribeAlert(plan);
+  }
+
+  // What is exported if nothing but the time changes.
+  std::string DescribeAlert(Plan plan) const {
+    if (plan.step()) return "";
+    plan.since = kNow - minutes(5);
+    const api::ClusterStatus status = status::MakeStatus(desired_, observed_, plan, {}, {}, kNow);
+    const auto reason = status::FindAttention(View(desired_, observed_, kNow), plan, status);
+    return reason ? "alert: " + *reason + "\n" : "";
   }
 
  private:
@@ -270,6 +281,10 @@ class Scene {
       slot_.server->alarms = {"NOSPACE"};
       slot_.server->quota_bytes = std::int64_t{1000} << 20;
       slot_.server->disk_free_bytes = std::int64_t{5000} << 20;
+    } else if (word == "live-keys") {  // they fill the quota
+      observed_.database = DatabaseFacts{99, "/big/ (990Mi, 0% old revisions)", true};
+    } else if (word == "watchers-current") {
+      observed_.database = DatabaseFacts{99, "", false, true};
     } else if (word == "corrupt") {
       slot_.server->alarms = {"CORRUPT"};
     } else if (word == "store") {

@@ -186,7 +186,9 @@ TEST(StatusTest, LostQuorumIsSaidWithWhoIsMissingAndWhatToDo) {
   EXPECT_EQ(StatusOf(status, "Available"), "False");
   EXPECT_EQ(status.phase, "QuorumLost");
   const std::string& message = FindCondition(status.conditions, "QuorumLost")->message;
-  EXPECT_NE(message.find(world.names[0] + ": it has no volume"), std::string::npos) << message;
+  const std::string& causes = FindCondition(status.conditions, "Degraded")->message;
+  EXPECT_NE(causes.find(world.names[0] + ": its PVC"), std::string::npos) << causes;
+  EXPECT_TRUE(message.starts_with("the cluster is down")) << message;
   EXPECT_NE(message.find("quorate.dev/approve=plan-"), std::string::npos) << message;
 }
 
@@ -201,7 +203,6 @@ TEST(StatusTest, ALostQuorumIsDegradedAndNamesTheMemberThatStillHasTheData) {
   EXPECT_EQ(StatusOf(status, "Degraded"), "True");
   EXPECT_EQ(StatusOf(status, "Stalled"), "True") << "it does not come back by itself";
   EXPECT_EQ(status.message.find("members to restart"), std::string::npos) << status.message;
-  EXPECT_NE(status.message.find("troubleshoot/quorum-loss.md"), std::string::npos);
   EXPECT_NE(status.message.find("Recover from " + world.names[2]), std::string::npos)
       << status.message;
 }
