@@ -44,9 +44,9 @@ plan::DatabaseFacts AskForUsage(etcdclient::Client& client, const plan::Slot& sl
   std::vector<std::string> parts;
   for (const auto& usage : key_space->prefixes()) parts.push_back(DescribeUsage(usage));
   facts.largest_prefixes = strings::Join(parts, ", ");
-  const quoratepb::PrefixUsage& total = key_space->total();
-  facts.is_full_of_live_keys = plan::FillsQuota(
-      static_cast<std::int64_t>(total.bytes() - total.old_bytes()), slot.server->quota_bytes);
+  const auto old_bytes = static_cast<std::int64_t>(key_space->total().old_bytes());
+  facts.is_full_of_live_keys =
+      plan::FillsQuota(slot.server->store_bytes - old_bytes, slot.server->quota_bytes);
   return facts;
 }
 

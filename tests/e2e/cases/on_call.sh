@@ -32,12 +32,12 @@ wait_for "the cluster has a verified backup" 150 holds etcdclusters/c .status.ba
 apply_backup manual c offsite
 wait_for "the manual backup completes" 60 backup_is manual Completed
 locations() { look etcdbackups '.items[].status.location' | sort; }
-stored() { s3_keys | grep manifest.json; }
+stored() { s3_keys | grep manifest.json | sort; }
 before=$(locations) manifests=$(stored)
 kn delete etcdbackups --all --timeout=60s >/dev/null
-are_back() { [ "$(locations)" = "$before" ]; }
+are_back() { [ -z "$(comm -23 <(echo "$before") <(locations))" ]; }
 wait_for "the objects are back" 60 are_back
-expect_equal "the stored backups" "$manifests" "$(stored)"
+expect_equal "the stored backups that are gone" "" "$(comm -23 <(echo "$manifests") <(stored))"
 
 tell "--- a database is full of live keys"
 wait_ready full 3

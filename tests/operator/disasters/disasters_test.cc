@@ -330,7 +330,8 @@ TEST(DisastersTest, SeedsThatHaveFoundFaults) {
       {780150, "damage has left less of the original than of its recovery"},
       {810006, "a moved cluster is restored before it has stored anything"},
       {830108, "a resumed cluster has a backup of the revision that it inherited"},
-      {850295, "a restore from another branch fails, and the next choice states its loss"}};
+      {850295, "a restore from another branch fails, and the next choice states its loss"},
+      {920124, "the original of a copy stores its last writes after the move"}};
   for (const auto& [seed, situation] : seeds) {
     sim::Prng random(seed);
     const std::unique_ptr<Drill> drill = RunRandomDisasters(random);

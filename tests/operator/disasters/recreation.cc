@@ -250,6 +250,8 @@ void Drill::SwitchToCopy(bool old_cluster_runs) {
   const WriteId last_of_source = last_write_;
   Recreate(GitWithSource(kFirstStore));
   planned_.source_has_more = !model_.Includes(last_write_, last_of_source);
+  // The old cluster stores those writes only after the user has chosen.
+  has_unseen_copy_ |= old_cluster_runs && planned_.source_has_more && !options_.archives;
 }
 
 Json Drill::Resolve(const std::string& folder) {
