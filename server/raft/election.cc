@@ -167,10 +167,19 @@ void Core::AnswerVote(const Message& message) {
                             (pre && message.term > term_);
   const bool up_to_date =
       log_.IsUpToDate({message.index, message.log_term}) || IsFromLastOfTwo(message);
+  // An entry that is not applied yet may remove the candidate, as after --force-new-cluster.
+  const bool is_member = log_.applied() == log_.committed() && config_.Contains(message.from);
+  const bool reports_change = is_member && log_.first_index() <= message.commit &&
+                              message.commit <= log_.committed() &&
+                              log_.At(message.commit).type == EntryType::kConfChange;
+  // A member must not know a commit of a term above its own, or it would take a delayed leader of
+  // its term for diverged. A granted pre-vote leaves the candidate's term below ours. A refusal
+  // raises it, and the candidate then asks for the next term.
+  const bool must_raise_term = reports_change && pre && message.term == term_;
   Message answer;
   answer.type = pre ? MessageType::kPreVoteResp : MessageType::kVoteResp;
   answer.to = message.from;
-  if (free_to_vote && !QUORATE_SITE("raft.withhold_vote") && up_to_date) {
+  if (free_to_vote && !QUORATE_SITE("raft.withhold_vote") && up_to_date && !must_raise_term) {
     answer.term = message.term;
     if (!pre) {
       election_elapsed_ = 0;
@@ -181,10 +190,7 @@ void Core::AnswerVote(const Message& message) {
     answer.term = term_;
     answer.reject = true;
   }
-  // An entry that is not applied yet may remove the candidate, as after --force-new-cluster.
-  const bool is_member = log_.applied() == log_.committed() && config_.Contains(message.from);
-  if (is_member && log_.first_index() <= message.commit && message.commit <= log_.committed() &&
-      log_.At(message.commit).type == EntryType::kConfChange) {
+  if (reports_change) {
     answer.index = message.commit;
     answer.log_term = log_.At(message.commit).term;
     answer.context = log_.At(message.commit).data.view();

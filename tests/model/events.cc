@@ -14,6 +14,8 @@ bool Space::Allowed(const Past& past, std::size_t at, const Member& member, Even
       return std::find(quiet.begin(), quiet.end(), member.core().id()) == quiet.end();
     case Event::Kind::kLeaseEnds:
       return scenario_.settings.check_quorum;
+    case Event::Kind::kLeaderGone:
+      return scenario_.settings.pre_vote;
     case Event::Kind::kPropose:
       event.argument = past.proposals;
       payload = std::string(1, static_cast<char>('a' + past.proposals));
@@ -25,7 +27,7 @@ bool Space::Allowed(const Past& past, std::size_t at, const Member& member, Even
       return true;
     case Event::Kind::kRead:
       event.argument = static_cast<std::uint32_t>(past.reads.size());
-      payload = std::string(1, static_cast<char>('0' + past.reads.size()));
+      payload = std::to_string(past.reads.size());
       return past.reads.size() < scenario_.reads;
     case Event::Kind::kCrash:
       return past.crashes[at] < scenario_.crashes_each;
@@ -48,7 +50,7 @@ void Space::Count(Past& past, std::size_t at, const Event& event) {
       return;
     case Event::Kind::kRead:
       // It must see everything that was committed when it was asked.
-      past.reads.push_back(static_cast<std::uint8_t>(past.truth.size()));
+      past.reads.push_back(static_cast<std::uint16_t>(past.truth.size()));
       return;
     case Event::Kind::kCrash:
       ++past.crashes[at];

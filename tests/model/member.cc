@@ -31,6 +31,7 @@ server::raft::Options MakeOptions(const Settings& settings, MemberId id) {
   options.election_ticks = kElectionTicks;
   options.pre_vote = settings.pre_vote;
   options.check_quorum = settings.check_quorum;
+  if (settings.one_entry_per_message) options.message_bytes_max = 1;
   options.random = [] { return std::uint64_t{1}; };
   options.read_change = DecodeChange;
   return options;
@@ -58,6 +59,14 @@ bool Disk::Has(server::raft::Position position) const {
   return entries[position.index - compacted.index - 1].term == position.term;
 }
 
+Disk FirstDisk(std::size_t voters) {
+  Disk disk;
+  disk.hard_state = {Term{1}, MemberId{}, LogIndex{1}};
+  disk.compacted = {LogIndex{1}, Term{1}};
+  for (std::size_t id = 1; id <= voters; ++id) disk.conf_state.voters.push_back(MemberId{id});
+  return disk;
+}
+
 std::string EncodeChange(const server::raft::ConfChange& change) {
   return Number(static_cast<std::uint64_t>(change.type)) + " " + Number(change.member.value);
 }
@@ -71,8 +80,13 @@ Member::Member(const Settings& settings, MemberId id, Disk disk)
   Settle(settings, nothing);
 }
 
+std::uint32_t Member::Voters() const {
+  std::uint32_t voters = 0;
+  for (const MemberId voter : core_->config().voters()) voters |= 1U << voter.value;
+  return voters;
+}
+
 bool Member::Can(Event::Kind kind) const {
-  const bool leads = core_->role() == server::raft::Role::kLeader;
   switch (kind) {
     case Event::Kind::kDeliver:
     case Event::Kind::kCrash:
@@ -80,12 +94,15 @@ bool Member::Can(Event::Kind kind) const {
       return true;
     case Event::Kind::kTimeout:
     case Event::Kind::kLeaseEnds:
-      return !leads && core_->config().IsVoter(core_->id());
+      return !leads() && core_->config().IsVoter(core_->id());
     case Event::Kind::kBeat:
     case Event::Kind::kPropose:
     case Event::Kind::kChange:
     case Event::Kind::kTransfer:
-      return leads;
+    case Event::Kind::kUnreachable:
+      return leads();
+    case Event::Kind::kLeaderGone:
+      return !leads() && core_->leader().value != 0;
     case Event::Kind::kWritten:
       return !writes_.empty();
     case Event::Kind::kApply:
@@ -138,6 +155,13 @@ Outcome Member::Do(const Settings& settings, const Event& event,
     case Event::Kind::kTransfer:
       core_->TransferLeader(MemberId{event.argument});
       break;
+    case Event::Kind::kLeaderGone:
+      core_->ReportGone(core_->leader());
+      break;
+    case Event::Kind::kUnreachable:
+      core_->ReportUnreachable(MemberId{event.argument});
+      core_->ReportSnapshot(MemberId{event.argument}, false);
+      break;
   }
   Settle(settings, outcome);
   return outcome;
@@ -172,6 +196,12 @@ void Member::Settle(const Settings& settings, Outcome& outcome) {
   while (true) {
     if (core_->HasEffects()) {
       server::raft::Effects effects = core_->TakeEffects();
+      // No disk loses what it has synced here, so the server would end a healthy member.
+      if (effects.diverged_index.value != 0 || effects.lost_index.value != 0) {
+        outcome.violation = "healthy member " + Number(core_->id().value) +
+                            " exits, as if its log " +
+                            (effects.lost_index.value != 0 ? "was lost" : "had diverged");
+      }
       for (server::raft::Note& note : effects.notes) outcome.notes.push_back(std::move(note.text));
       for (server::raft::Message& message : effects.messages) {
         CheckPromises(message, outcome);
@@ -257,6 +287,7 @@ void Member::ApplyOldest(Outcome& outcome) {
         core_->ApplyConfChange(*DecodeChange(entry.data.view()));
     if (!after.ok()) after = core_->ApplyConfChange(server::raft::ConfChange{});
     conf_state_ = *after;
+    outcome.voter_sets.push_back(Voters());
   }
   if (to_apply_.empty()) core_->Applied(applied_);
 }

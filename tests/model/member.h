@@ -23,6 +23,7 @@ struct Settings {
   bool check_quorum = false;
   bool slow_disk = true;    // a write is durable at an event of its own
   bool slow_apply = false;  // an entry is applied at an event of its own
+  bool one_entry_per_message = false;
 };
 
 struct Event {
@@ -34,11 +35,13 @@ struct Event {
     kPropose,
     kChange,  // argument: position in Scenario::changes
     kRead,
-    kWritten,  // the oldest write is durable
-    kApply,    // the oldest committed entry is applied
-    kCrash,    // and restart
-    kCompact,  // the log forgets what is applied
-    kTransfer  // argument: to whom
+    kWritten,     // the oldest write is durable
+    kApply,       // the oldest committed entry is applied
+    kCrash,       // and restart
+    kCompact,     // the log forgets what is applied
+    kTransfer,    // argument: to whom
+    kLeaderGone,  // the transport says that the leader's process has ended, rightly or not
+    kUnreachable  // argument: the member that a leader's messages and snapshot did not reach
   };
   Kind kind = Kind::kDeliver;
   std::uint32_t argument = 0;
@@ -54,10 +57,14 @@ struct Disk {
   bool Has(server::raft::Position position) const;
 };
 
+// The disk of a new cluster of the members 1 to `voters`: a snapshot of one committed entry.
+Disk FirstDisk(std::size_t voters);
+
 // What an event brought about beside the new member.
 struct Outcome {
   std::vector<server::raft::Message> sent;
   std::vector<server::raft::ReadState> reads;
+  std::vector<std::uint32_t> voter_sets;  // Member::Voters after each applied change
   std::vector<std::string> notes;
   std::string violation;  // of what one member alone can break; empty: none
 };
@@ -73,6 +80,8 @@ class Member {
              const std::string& payload);
 
   const server::raft::Core& core() const { return *core_; }
+  bool leads() const { return core_->role() == server::raft::Role::kLeader; }
+  std::uint32_t Voters() const;  // bit n is member n
   const Disk& disk() const { return disk_; }
   LogIndex applied() const { return applied_; }
   std::string StateBytes() const;

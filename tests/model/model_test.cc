@@ -1,4 +1,4 @@
-// Every state that small clusters can reach keeps raft's promises.
+// The states that are closest to the start of each scenario keep Raft's invariants.
 //
 // The normal run looks at more than 10^6 distinct states, the slow one at more than 10^7.
 // QUORATE_MODEL_STATES=N asks for N states of each scenario.

@@ -23,11 +23,31 @@ std::string BytesOf(const std::vector<std::uint32_t>& ids) {
 }  // namespace
 
 Space::Space(Scenario scenario) : scenario_(std::move(scenario)), buckets_(kBucketsFirst, kNone) {
-  CHECK(scenario_.members <= kMembersMax && scenario_.voters <= scenario_.members);
+  CHECK(scenario_.members <= kMembersMax);
 }
 
 Found Space::Search() {
+  CHECK(scenario_.voters <= scenario_.members);
   Begin();
+  return Explore();
+}
+
+Found Space::SearchFrom(Start start) {
+  CHECK(start.members.size() == scenario_.members);
+  State state{};
+  for (std::size_t at = 0; at < scenario_.members; ++at) {
+    state.members[at] = KeepMember(std::move(start.members[at]));
+  }
+  std::vector<Id> network;
+  network.reserve(start.in_flight.size());
+  for (const server::raft::Message& sent : start.in_flight) network.push_back(MessageId(sent));
+  state.network = NetworkId(std::move(network));
+  state.past = PastId(std::move(start.past));
+  Enter(state, {kNone, {}, 0});
+  return Explore();
+}
+
+Found Space::Explore() {
   Found found;
   Id from = 0;
   while (from < states_.size() && states_.size() < scenario_.states_max) {
@@ -47,12 +67,7 @@ Found Space::Search() {
 // One committed entry, written nowhere else than in everybody's snapshot; then an election without
 // faults if the scenario wishes.
 void Space::Begin() {
-  Disk disk;
-  disk.hard_state = {Term{1}, MemberId{}, LogIndex{1}};
-  disk.compacted = {LogIndex{1}, Term{1}};
-  for (std::size_t i = 1; i <= scenario_.voters; ++i) {
-    disk.conf_state.voters.push_back(MemberId{i});
-  }
+  const Disk disk = FirstDisk(scenario_.voters);
   State state{};
   for (std::size_t i = 0; i < scenario_.members; ++i) {
     state.members[i] = KeepMember(
@@ -88,9 +103,9 @@ void Space::Begin() {
   }
   const Member& leader = MemberOf(state, scenario_.leader.value - 1);
   CHECK(leader.core().role() == server::raft::Role::kLeader);
-  past.leaders[leader.core().term().value] = static_cast<std::uint8_t>(scenario_.leader.value);
+  past.leaders[leader.core().term().value] = static_cast<std::uint16_t>(scenario_.leader.value);
   past.truth.resize(leader.core().committed().value,
-                    static_cast<std::uint8_t>(leader.core().term().value));
+                    static_cast<std::uint16_t>(leader.core().term().value));
   past.commits = past.truth;
   state.past = PastId(past);
   states_.clear();
@@ -102,9 +117,10 @@ void Space::Begin() {
 // Everything that may happen in this state. False: a promise was broken.
 bool Space::Visit(Id from) {
   static constexpr Event::Kind kKinds[] = {
-      Event::Kind::kTimeout, Event::Kind::kLeaseEnds, Event::Kind::kBeat,    Event::Kind::kPropose,
-      Event::Kind::kChange,  Event::Kind::kRead,      Event::Kind::kWritten, Event::Kind::kApply,
-      Event::Kind::kCrash,   Event::Kind::kCompact};
+      Event::Kind::kTimeout, Event::Kind::kLeaseEnds, Event::Kind::kBeat,
+      Event::Kind::kPropose, Event::Kind::kChange,    Event::Kind::kRead,
+      Event::Kind::kWritten, Event::Kind::kApply,     Event::Kind::kCrash,
+      Event::Kind::kCompact, Event::Kind::kLeaderGone};
   const State state = states_[from];
   const std::vector<Id> network = networks_[state.network];
   for (Id message : network) {
@@ -142,7 +158,15 @@ bool Space::Try(Id from, std::size_t at, Event event) {
   next.network = Join(state.network, step.sent);
   Past past = pasts_[state.past];
   Count(past, at, event);
-  violation_ = Check(state, next, at, event, step, past);
+  std::array<const Member*, kMembersMax> after{};
+  for (std::size_t i = 0; i < scenario_.members; ++i) after[i] = &MemberOf(next, i);
+  violation_ = step.violation;
+  if (violation_.empty()) {
+    const Summary before = Summary::Of(MemberOf(state, at));
+    violation_ = Check(
+        {{after.data(), scenario_.members}, at, before, event.kind, step.reads, step.voter_sets},
+        past);
+  }
   const Origin origin{from, event, static_cast<std::uint8_t>(at)};
   if (!violation_.empty()) {
     violating_ = origin;
@@ -203,7 +227,7 @@ Space::Step Space::MakeStep(Id member, Event event, const std::string& payload) 
   std::vector<Id> sent;
   for (const server::raft::Message& out : outcome.sent) sent.push_back(MessageId(out));
   return {KeepMember(std::move(after)), NetworkId(std::move(sent)), std::move(outcome.reads),
-          std::move(outcome.violation)};
+          std::move(outcome.voter_sets), std::move(outcome.violation)};
 }
 
 Space::Id Space::KeepMember(Member member) {
@@ -245,19 +269,6 @@ Space::Id Space::PastId(Past past) {
   const auto [known, is_new] = past_ids_.try_emplace(past.Bytes(), static_cast<Id>(pasts_.size()));
   if (is_new) pasts_.push_back(std::move(past));
   return known->second;
-}
-
-std::string Past::Bytes() const {
-  std::string bytes;
-  for (const auto* list : {&truth, &commits, &leaders, &reads}) {
-    bytes.push_back(static_cast<char>(list->size()));
-    bytes.append(list->begin(), list->end());
-  }
-  bytes.append(crashes.begin(), crashes.end());
-  for (std::uint8_t count : {proposals, changes, compactions, transfers}) {
-    bytes.push_back(static_cast<char>(count));
-  }
-  return bytes;
 }
 
 }  // namespace quorate::model

@@ -1,4 +1,4 @@
-// Space: every state that a scenario can reach, breadth first.
+// Space: the states of a scenario that are closest to its start, breadth first.
 //
 // A state is one member each, the set of messages that were ever sent, and what the checkers
 // remember of the past (Past). The network never forgets: a message may arrive at any time, any
@@ -25,10 +25,9 @@
 #include <vector>
 
 #include "tests/model/member.h"
+#include "tests/model/promises.h"
 
 namespace quorate::model {
-
-inline constexpr std::size_t kMembersMax = 4;
 
 // What is tried, and how much of it.
 struct Scenario {
@@ -59,25 +58,19 @@ struct Found {
   std::string transcript;    // of the way to the violation
 };
 
-// What the checkers remember beside the members.
-struct Past {
-  std::vector<std::uint8_t> truth;    // term of each committed entry, by index
-  std::vector<std::uint8_t> commits;  // term in which each entry was committed, by index
-  std::vector<std::uint8_t> leaders;  // by term; 0: none yet
-  std::vector<std::uint8_t> reads;    // what each read must at least see
-  std::array<std::uint8_t, kMembersMax> crashes{};
-  std::uint8_t proposals = 0;
-  std::uint8_t changes = 0;
-  std::uint8_t compactions = 0;
-  std::uint8_t transfers = 0;
-
-  std::string Bytes() const;
+// A state from which a search can begin.
+struct Start {
+  std::vector<Member> members;
+  std::vector<server::raft::Message> in_flight;
+  Past past;
 };
 
 class Space {
  public:
   explicit Space(Scenario scenario);
+  // Call one of these, once.
   Found Search();
+  Found SearchFrom(Start start);
 
  private:
   using Id = std::uint32_t;
@@ -94,6 +87,7 @@ class Space {
     Id member;
     Id sent;  // a network: the messages it sends
     std::vector<server::raft::ReadState> reads;
+    std::vector<std::uint32_t> voter_sets;
     std::string violation;
   };
   struct Origin {
@@ -104,6 +98,7 @@ class Space {
 
   // space.cc
   void Begin();
+  Found Explore();
   bool Visit(Id from);
   bool Try(Id from, std::size_t at, Event event);
   bool Enter(const State& state, Origin origin);
@@ -121,19 +116,9 @@ class Space {
                std::string& payload) const;
   static void Count(Past& past, std::size_t at, const Event& event);
 
-  // promises.cc: what must hold of every step. The text of what does not, or empty.
-  std::string Check(const State& before, const State& after, std::size_t at, const Event& event,
-                    const Step& step, Past& past) const;
-  std::string CheckLeader(const Member& before, const Member& after, Past& past) const;
-  std::string CheckCommit(const State& state, const Member& before, const Member& after,
-                          const Event& event, Past& past) const;
-  std::string CheckLogs(const State& state, std::size_t at) const;
-  std::string CheckSurvivor(const State& state) const;
-  static std::string CheckChange(const Member& before, const Member& after);
-
   // transcript.cc
   std::string Transcript(Origin last);
-  std::string Describe(Origin origin, std::size_t number);
+  std::string Repeat(Origin origin, std::size_t number);
 
   const Member& MemberOf(const State& state, std::size_t at) const {
     return members_[state.members[at]];

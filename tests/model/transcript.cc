@@ -1,4 +1,5 @@
-// The way to a broken promise, as a story.
+#include "tests/model/transcript.h"
+
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -35,6 +36,10 @@ std::string Happens(const Event& event, const server::raft::Message* message,
       return "forgets the applied part of its log";
     case Event::Kind::kTransfer:
       return "is asked to hand over to " + std::to_string(event.argument);
+    case Event::Kind::kLeaderGone:
+      return "is told that its leader is gone";
+    case Event::Kind::kUnreachable:
+      return "is told that it cannot reach " + std::to_string(event.argument);
   }
   return {};
 }
@@ -52,11 +57,11 @@ std::string Space::Transcript(Origin last) {
   for (std::size_t at = 0; at < scenario_.members; ++at) {
     text += "     member " + std::to_string(at + 1) + ": " + MemberOf(first, at).Text() + "\n";
   }
-  for (std::size_t i = 0; i < path.size(); ++i) text += Describe(path[i], i + 1);
+  for (std::size_t i = 0; i < path.size(); ++i) text += Repeat(path[i], i + 1);
   return text + "broken: " + violation_ + "\n";
 }
 
-std::string Space::Describe(Origin origin, std::size_t number) {
+std::string Space::Repeat(Origin origin, std::size_t number) {
   const State& state = states_[origin.state];
   Event event = origin.event;
   std::string payload;
@@ -68,10 +73,16 @@ std::string Space::Describe(Origin origin, std::size_t number) {
   }
   Member member = MemberOf(state, origin.member);
   const Outcome outcome = member.Do(scenario_.settings, event, message, payload);
+  return Describe(number, member, event, message, payload, outcome);
+}
+
+std::string Describe(std::size_t number, const Member& after, const Event& event,
+                     const server::raft::Message* message, const std::string& payload,
+                     const Outcome& outcome) {
   std::string text = std::to_string(number);
   text.resize(5, ' ');
-  text +=
-      "member " + std::to_string(origin.member + 1) + " " + Happens(event, message, payload) + "\n";
+  text += "member " + std::to_string(after.core().id().value) + " " +
+          Happens(event, message, payload) + "\n";
   for (const std::string& note : outcome.notes) text += "       " + note + "\n";
   for (const server::raft::Message& sent : outcome.sent)
     text += "       sends " + Text(sent) + "\n";
@@ -79,7 +90,7 @@ std::string Space::Describe(Origin origin, std::size_t number) {
     text += "       may serve read " + read.context + " at index " +
             std::to_string(read.index.value) + "\n";
   }
-  return text + "       is now " + member.Text() + "\n";
+  return text + "       is now " + after.Text() + "\n";
 }
 
 }  // namespace quorate::model

@@ -14,7 +14,7 @@ function(quorate_mutants name)
   target_link_libraries(mutants_${name} PRIVATE quorate::mutants_main ${M_USES} quorate::test_support ${M_LINKS} GTest::gmock)
 endfunction()
 
-quorate_mutants(raft TESTS raft model USES raft_sim wire_sim)
+quorate_mutants(raft TESTS raft model walks USES raft_sim wire_sim)
 target_sources(mutants_raft PRIVATE $<TARGET_OBJECTS:quorate_raft_model>)
 quorate_mutants(wal TESTS wal USES wal_sim raft_sim io sim)
 quorate_mutants(mvcc TESTS mvcc USES mvcc_sim proto storage_sim)
@@ -32,11 +32,15 @@ quorate_mutants(disasters TESTS operator_disasters
 
 # A part of the bank in every run, another one each day and commit; all of it by tests/mutants/run --all.
 add_test(NAME mutants.some COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 20)
-set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 180 COST 20
+set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 20
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 # The oracle of the disasters must be able to fail, so its bugs are checked in every run.
 add_test(NAME mutants.disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of disasters)
 set_tests_properties(mutants.disasters PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 35
+  ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
+# So must the model checker's walks.
+add_test(NAME mutants.walks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --by WalkTest)
+set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 900 COST 120
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 add_test(NAME mutants.names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --names)
 set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)

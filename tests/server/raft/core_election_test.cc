@@ -148,6 +148,25 @@ TEST(CoreTest, ACandidateLearnsFromAVoterThatItsChangeIsCommitted) {
   EXPECT_EQ(two.candidate.role(), Role::kLeader);
 }
 
+// The change may have been committed in the voter's term. If the voter only kept silent about it,
+// these two would never elect a leader.
+TEST(CoreTest, ACandidateLearnsOfACommitOnlyOnceItHasTheVotersTerm) {
+  UnknownRemoval two;
+  UnknownRemoval::Apply(two.voter);
+  Message later = From(3, MessageType::kAppResp, two.candidate.term().value + 1);
+  later.to = two.voter.id();
+  two.voter.Step(later);
+  ASSERT_EQ(two.voter.term(), two.candidate.term() + 1);
+  for (int round = 0; round < 6 && two.candidate.committed() == LogIndex{1}; ++round) {
+    two.Campaign();
+  }
+  ASSERT_EQ(two.candidate.committed(), LogIndex{2});
+  EXPECT_EQ(two.candidate.term(), two.voter.term());
+  UnknownRemoval::Apply(two.candidate);
+  two.Campaign();
+  EXPECT_EQ(two.candidate.role(), Role::kLeader);
+}
+
 TEST(CoreTest, ACandidateCommitsNothingThatDiffersFromTheVotersLog) {
   UnknownRemoval two{.voter = UnknownRemoval::Make(2, "another change in the same term")};
   UnknownRemoval::Apply(two.voter);
