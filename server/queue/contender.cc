@@ -137,6 +137,7 @@ std::optional<Dequeue> Contender::Leave() {
   none_is_older.set_result(etcdserverpb::Compare::GREATER);
   none_is_older.set_create_revision(created_.value - 1);
   *dequeue.retry.add_failure()->mutable_request_txn() = dequeue.first;
+  if (written != created_) dequeue.first = dequeue.retry;  // an earlier call may hold the lock
   return dequeue;
 }
 

@@ -16,7 +16,8 @@
 //
 // A lease has one key in a queue, so a client that repeats its call finds the key of the earlier
 // one, whose deletion may still be on its way. The later call takes the key over by writing it
-// again, and a call deletes a key only while the last write is its own.
+// again, and a call deletes a key only while the last write is its own. It never deletes a key
+// that it has taken over and that is at the front, because the earlier call may have succeeded.
 //
 // Thread: values.
 // Source: etcd client/v3/concurrency/{mutex,election,key,session}.go (behaviour).

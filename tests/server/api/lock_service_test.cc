@@ -111,6 +111,24 @@ TEST_F(LockTest, ACallThatHasTakenOverAKeyDeletesItWhenItIsCanceled) {
   EXPECT_EQ(Keys(), "jobs/a=");
 }
 
+// The answers to the repeated calls never reach the holder, which has not unlocked.
+TEST_F(LockTest, AHolderKeepsItsLockThroughRepeatedAndCanceledCalls) {
+  v3lockpb::LockRequest request;
+  request.set_name("jobs");
+  request.set_lease(10);
+  Lock("jobs", 10);
+  const auto waiter = Lock("jobs", 11);
+  for (int tasks = 0; tasks < 12; ++tasks) {
+    const auto again = CallMethod(router_, "/v3lockpb.Lock/Lock", request.SerializeAsString());
+    for (int i = 0; i < tasks; ++i) node_.RunOne();
+    again->Cancel();
+    node_.Run();
+    environment_.RunLater();
+    ASSERT_EQ(Keys(), "jobs/a= jobs/b=") << "canceled after " << tasks << " tasks";
+  }
+  EXPECT_EQ(End(waiter), "waits");
+}
+
 // The client repeats its call before the member has learned that the first one created the key.
 TEST_F(LockTest, ACallThatIsRepeatedAtOnceHoldsTheLockWithAKey) {
   v3lockpb::LockRequest request;
