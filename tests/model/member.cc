@@ -283,8 +283,12 @@ void Member::ApplyOldest(Outcome& outcome) {
   }
   applied_ = entry.index;
   if (entry.type != server::raft::EntryType::kNormal) {
-    Result<server::raft::ConfState> after =
-        core_->ApplyConfChange(*DecodeChange(entry.data.view()));
+    server::raft::ConfChange change = *DecodeChange(entry.data.view());
+    // The server refuses to add a member that exists, so a voter never becomes a learner.
+    if (change.type == server::raft::ConfChangeType::kAddLearnerNode &&
+        core_->config().Contains(change.member))
+      change = {};
+    Result<server::raft::ConfState> after = core_->ApplyConfChange(change);
     if (!after.ok()) after = core_->ApplyConfChange(server::raft::ConfChange{});
     conf_state_ = *after;
     outcome.voter_sets.push_back(Voters());

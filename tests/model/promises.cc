@@ -137,6 +137,10 @@ std::string CheckLogs(Members members, std::size_t at) {
 
 // Whether the voter would elect the candidate with the log that a crash leaves it.
 bool WouldVoteForDisk(Member voter, const Member& candidate) {
+  constexpr Settings kPrompt{.slow_disk = false};
+  for (const Event::Kind kind : {Event::Kind::kWritten, Event::Kind::kApply}) {
+    if (voter.Can(kind)) voter.Do(kPrompt, {kind, 0}, nullptr, "");
+  }
   const Disk& disk = candidate.disk();
   server::raft::Message ask;
   ask.type = server::raft::MessageType::kVote;
@@ -146,7 +150,7 @@ bool WouldVoteForDisk(Member voter, const Member& candidate) {
   ask.index = disk.last();
   ask.log_term = disk.entries.empty() ? disk.compacted.term : disk.entries.back().term;
   ask.context = server::raft::kTransferContext;  // as if the leader's lease had ended
-  const Outcome outcome = voter.Do({.slow_disk = false}, {Event::Kind::kDeliver, 0}, &ask, "");
+  const Outcome outcome = voter.Do(kPrompt, {Event::Kind::kDeliver, 0}, &ask, "");
   return std::ranges::any_of(outcome.sent, [&ask](const server::raft::Message& answer) {
     return answer.type == server::raft::MessageType::kVoteResp && answer.term == ask.term &&
            !answer.reject;
