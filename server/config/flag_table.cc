@@ -144,7 +144,7 @@ const auto kFlags = std::to_array<Flag>({
     Works("max-concurrent-streams", kMember, "4294967295",
           "maximum number of concurrent streams per client connection", SetStreams),
     Works("grpc-keepalive-min-time", kMember, "5s",
-          "minimum interval between client pings; clients that ping more often are disconnected",
+          "minimum interval between client pings, except on a TLS port that also serves HTTP",
           SetDuration<&O::grpc_keepalive_min_time>),
     Works("grpc-keepalive-interval", kMember, "2h",
           "idle time after which the server pings a client",

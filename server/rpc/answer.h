@@ -27,6 +27,7 @@ class Answer {
   std::uint64_t reserved_until = 0;  // the bytes before this position are in some reservation
   // The client used an encoding that is not known here, so the error lists the supported ones.
   bool names_encodings = false;
+  std::string_view http_status = "200";  // a literal; another one only if the request is not gRPC
 
   std::uint64_t end() const { return sent_bytes + queue.bytes(); }
   std::size_t unreserved_bytes() const { return end() - std::max(sent_bytes, reserved_until); }

@@ -10,6 +10,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/log.h"
+#include "foundation/base/log_rate_limiter.h"
 
 namespace quorate::server::rpc {
 namespace {
@@ -132,7 +133,10 @@ H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const R
       closed_(std::move(closed)),
       memory_(options_.memory, *transport_),
       keepalive_(options_.keepalive_interval, options_.keepalive_timeout, net::EventLoop::Now()),
-      client_pings_(options_.keepalive_min_time, net::EventLoop::Now()),
+      client_pings_(transport_->tls() && options_.serve_http
+                        ? std::nullopt
+                        : std::optional(options_.keepalive_min_time),
+                    net::EventLoop::Now()),
       resets_(options_.resets_burst, options_.resets_per_second),
       keepalive_timer_(context_->loop),
       bdp_ping_timer_(context_->loop) {
@@ -316,6 +320,10 @@ void H2Connection::OnPing(bool is_answer, const std::uint8_t* data) {
       NGHTTP2_ENHANCE_YOUR_CALM, reinterpret_cast<const std::uint8_t*>(kText.data()), kText.size());
   context_->loop.Post([self = shared_from_this()] {
     if (self->failed_) return;
+    static log::LogRateLimiter lines;
+    lines.Write(net::EventLoop::Now(), log::Level::kWarn,
+                "disconnected a client that pings too often",
+                {{"remote-addr", self->transport_->remote_address()}});
     self->Pump();
     self->failed_ = true;
     self->transport_->CloseWhenFlushed(std::chrono::seconds(1));
@@ -370,7 +378,8 @@ void H2Connection::SubmitGrpcHeaders(H2Stream& stream, bool trailers_only) {
   const Answer& answer = stream.answer();
   const std::string code = std::to_string(answer.code());
   const std::string text = PercentEncode(answer.text());
-  std::array<nghttp2_nv, 5> headers = {kStatusOk, kContentType, Field("grpc-status", code, false)};
+  std::array<nghttp2_nv, 5> headers = {Field(":status", answer.http_status, true), kContentType,
+                                       Field("grpc-status", code, false)};
   std::size_t count = 3;
   if (!text.empty()) headers[count++] = Field("grpc-message", text, false);
   if (answer.names_encodings) headers[count++] = kAcceptEncoding;

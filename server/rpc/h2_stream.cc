@@ -28,11 +28,13 @@ void H2Stream::HeadersDone() {
 
 void H2Stream::DispatchGrpc() {
   if (!headers_.is_grpc()) {
-    FailNow(Code::kInternal, "invalid gRPC request content-type \"" +
-                                 std::string(headers_.Get("content-type")) + "\"");
+    answer_.http_status = "415";
+    FailNow(Code::kInvalidArgument, "invalid gRPC request content-type \"" +
+                                        std::string(headers_.Get("content-type")) + "\"");
     return;
   }
   if (headers_.method() != "POST") {
+    answer_.http_status = "405";
     FailNow(Code::kInternal, "http2Server.operateHeaders parsed a :method field: " +
                                  std::string(headers_.method()) + " which should be POST");
     return;

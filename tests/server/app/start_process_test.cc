@@ -49,6 +49,11 @@ TEST_F(StartProcessTest, HttpMayHaveItsOwnPort) {
   EXPECT_TRUE(AwaitHealthy(http));
   EXPECT_NE(HttpGet(http, "/version"), "");
   EXPECT_EQ(HttpGet(ports_.client, "/health"), "") << "only gRPC is served there now";
+  const CommandResult http2 =
+      RunCommand({"/usr/bin/env", "curl", "--silent", "--noproxy", "*", "--http2-prior-knowledge",
+                  "--write-out", "%{http_code}",
+                  "http://127.0.0.1:" + std::to_string(ports_.client) + "/health"});
+  EXPECT_EQ(http2.out, "415");
 }
 
 // Older releases accepted member names that are not valid UTF-8. Such a member must still restart.

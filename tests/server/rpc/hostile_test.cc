@@ -161,6 +161,56 @@ TEST(HostileTest, ASilentConnectionWithTlsIsClosed) {
   EXPECT_EQ(closed.wait_for(std::chrono::seconds(30)), std::future_status::ready);
 }
 
+// Sends ten pings at once, and tells whether the server acknowledged the last or disconnected.
+class PingingClient : public net::ConnectionHandler {
+ public:
+  void Start(const std::shared_ptr<net::Connection>& connection) {
+    connection_ = connection;
+    connection->Start(this);
+    connection->WriteOwned(std::string(kPreface) + Frame(kSettings, 0, 0, ""));
+    for (int i = 0; i < 9; ++i) connection->WriteOwned(Frame(kPing, 0, 0, "12345678"));
+  }
+  void OnData(std::string_view bytes) override {
+    received_ += bytes;
+    if (received_.find("12345678") != std::string::npos && !std::exchange(sent_last_, true)) {
+      connection_->WriteOwned(Frame(kPing, 0, 0, "the last"));
+    }
+    if (received_.find("the last") != std::string::npos) connection_->Close();
+  }
+  void OnClosed(const Error& /*reason*/) override {
+    connection_ = nullptr;
+    done_.set_value(received_);
+  }
+  std::future<std::string> Received() { return done_.get_future(); }
+
+ private:
+  std::shared_ptr<net::Connection> connection_;
+  std::string received_;
+  bool sent_last_ = false;
+  std::promise<std::string> done_;
+};
+
+TEST(HostileTest, WithTlsPingsAreLimitedOnlyOnAPortWithoutHttp) {
+  const net::Certificates files;
+  tls::TlsServerOptions tls = files.Server();
+  tls::TlsClientOptions client = files.Client(false);
+  tls.alpn = client.alpn = {"h2"};
+  for (const bool serve_http : {true, false}) {
+    ServerOptions options;
+    options.serve_http = serve_http;
+    RpcHarness harness(options, tls::TlsServer::Make(tls).value());
+    PingingClient pinging;
+    net::RunningLoop loop("client");
+    net::DialOptions dial;
+    dial.endpoint = harness.listener->local();
+    dial.tls = tls::TlsClient::Make(client).value();
+    std::future<std::string> received = pinging.Received();
+    net::Dial(loop.loop, dial, [&pinging](const auto& dialed) { pinging.Start(dialed.value()); });
+    ASSERT_EQ(received.wait_for(std::chrono::seconds(30)), std::future_status::ready);
+    EXPECT_THAT(received.get(), ::testing::HasSubstr(serve_http ? "the last" : "too_many_pings"));
+  }
+}
+
 // 290 values of 1 MB, asked for at once, were more than a connection might have queued: it was
 // closed although its client read on, and all its watches ended.
 TEST(HostileTest, ManyLargeAnswersReachAClientThatReads) {

@@ -33,6 +33,14 @@ TEST_F(PingLimitTest, WithoutCallsTheyMayComeEveryTwoHours) {
   EXPECT_FALSE(limit_.Allow(last + hours(3), false));
 }
 
+TEST_F(PingLimitTest, WithoutAMinimumOnlyAFloodIsTooMany) {
+  PingLimit limit(std::nullopt, start_);
+  for (int i = 0; i < 5000; ++i) ASSERT_TRUE(limit.Allow(start_ + i * seconds(1), false));
+  int allowed = 0;
+  while (allowed < 5000 && limit.Allow(start_ + hours(2), false)) ++allowed;
+  EXPECT_EQ(allowed, 1000);
+}
+
 TEST_F(PingLimitTest, AnswersClearTheStrikes) {
   for (int i = 0; i < 10; ++i) {
     EXPECT_TRUE(limit_.Allow(start_, true));
