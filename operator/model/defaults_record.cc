@@ -29,8 +29,9 @@ Defaults DefaultsOf(const api::EtcdCluster& cluster) {
     return Defaults::kSecondWithHistory;
   }
   if (!recorded.empty()) return Defaults::kSecond;
+  // A restore removes the ID. A new cluster that begins with one has no past.
   const bool has_served =
-      !RecordedClusterId(cluster).empty() || !HistoryOf(cluster).last_restore.restores.empty();
+      !RecordedClusterId(cluster).empty() || !HistoryOf(cluster).last_restore.past.empty();
   return has_served ? Defaults::kFirst : Defaults::kSecond;
 }
 

@@ -7,6 +7,7 @@
 #include "foundation/base/json_text.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/restorable.h"
+#include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/controllers/backup/job_pod.h"
@@ -160,9 +161,15 @@ bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
 // Whether the archiver has reached the new timeline, and has been failing on it for too long.
 bool FailsOnNewTimeline(const Json& report, const api::EtcdCluster& cluster, api::Time now) {
   const api::Duration interval = cluster.spec.archive->interval;
-  return !kube::Text(report, contract::Pointer(contract::kProblemField)).empty() &&
-         FollowsCurrentTimeline(report, cluster) && ReportsLag(report, interval) &&
-         model::BranchTimeOf(cluster) < now - interval - kArchiveKnownLagMax;
+  const auto since = now - interval - kArchiveKnownLagMax;
+  if (kube::Text(report, contract::Pointer(contract::kProblemField)).empty()) return false;
+  if (model::BranchTimeOf(cluster) >= since) return false;
+  if (FollowsCurrentTimeline(report, cluster) && ReportsLag(report, interval)) return true;
+  // An archiver that has never reached its store knows neither a timeline nor a lag.
+  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
+  return kube::Text(report, contract::Pointer(contract::kCompleteUntilField)).empty() &&
+         available != nullptr && available->status == api::ConditionStatus::kTrue &&
+         available->last_transition < since;
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.

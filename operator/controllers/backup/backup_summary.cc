@@ -8,6 +8,7 @@
 #include "operator/api/cluster_identity.h"
 #include "operator/backup_plan/restorable.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/backup_record.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/abandoned_backups.h"
@@ -196,6 +197,23 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
            backup.status.phase == api::BackupPhase::kFailed && IsLater(backup, last_done);
   });
   return summary;
+}
+
+void WarnOfBlockedRun(const std::vector<api::EtcdBackup>& backups, const api::EtcdCluster& cluster,
+                      api::Time now, status::BackupSummary& summary) {
+  const api::Time since = now - std::chrono::minutes(1);
+  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
+  if (!summary.problem.empty() || available == nullptr ||
+      available->status != api::ConditionStatus::kTrue || available->last_transition > since)
+    return;
+  for (const api::EtcdBackup& backup : backups) {
+    if (!IsOf(backup, cluster) || backup.meta.deleted || backup.meta.created > since ||
+        backup.status.phase != api::BackupPhase::kPending || backup.status.message.empty())
+      continue;
+    summary.reason = "RunWaits";
+    summary.problem = "backup " + backup.meta.name + " cannot start: " + backup.status.message;
+    return;
+  }
 }
 
 Result<std::string> FindMissingKey(kube::Reader& cached, const api::EtcdCluster& cluster,

@@ -21,6 +21,11 @@ namespace quorate::op::controllers::backup {
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
                                        const api::EtcdCluster& cluster, bool scheduled);
 
+// Reports a backup of a serving cluster that has been unable to start for a minute. It fails only
+// at its deadline, and holds up its schedule until then.
+void WarnOfBlockedRun(const std::vector<api::EtcdBackup>& backups, const api::EtcdCluster& cluster,
+                      api::Time now, status::BackupSummary& summary);
+
 // What a store of the cluster's backups or archive says about a lost key; "": nothing.
 Result<std::string> FindMissingKey(kube::Reader& cached, const api::EtcdCluster& cluster,
                                    const std::vector<api::EtcdBackup>& backups);

@@ -428,6 +428,7 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
       archive.blocker = "the archive has stopped, because " + backup::DescribeStrandedPod(*pod);
     backup::AddArchive(archive, summary);
   }
+  backup::WarnOfBlockedRun(backups, cluster, context_.Now(), summary);
   return summary;
 }
 

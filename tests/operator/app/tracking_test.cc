@@ -147,6 +147,17 @@ TEST_F(TrackingTest, AChangeToRetainReachesTheStoreEvenIfTheObjectIsDeletedAtOnc
   EXPECT_EQ(commands_["delete"], 0);
 }
 
+TEST_F(TrackingTest, AClusterSaysThatItsBackupsCannotStart) {
+  AddSchedule("* * * * *");
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Condition("BackupHealthy") == "True"; }));
+  scene_.api.Mutate(resources::kEtcdBackupSchedules, {"default", "nightly"},
+                    [](Json& schedule) { schedule["spec"]["storeRef"]["name"] = "misspelled"; });
+  scene_.Pass(180);
+  EXPECT_EQ(kube::Text(scene_.Cluster(), "/status/summary"), "Ready,BackupsFailing");
+  EXPECT_THAT(scene_.Cluster()["status"]["conditions"].dump(),
+              HasSubstr("cannot start: EtcdBackupStore misspelled does not exist"));
+}
+
 TEST_F(TrackingTest, AProtectedClusterSaysThatItsScheduleIsGone) {
   Protect();
   AddSchedule("* * * * *");

@@ -391,6 +391,24 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
   EXPECT_NE(Summary({Full(20)}).problem, "") << "a branch time in the future hides nothing";
 }
 
+TEST_F(ArchivePodTest, WrongCredentialsAreReportedAlsoRightAfterARestore) {
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+    const auto then =
+        std::chrono::floor<std::chrono::seconds>(clock_.WallNow()) - std::chrono::seconds(60);
+    api::EtcdCluster forked;
+    model::Fork(forked, "Undo", then);
+    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
+    object["status"]["conditions"] = Json::array({{{"type", "Available"},
+                                                   {"status", "True"},
+                                                   {"reason", "HasQuorum"},
+                                                   {"lastTransitionTime", api::FormatTime(then)}}});
+  });
+  Reconcile();
+  RunPod();
+  Report({{"problem", "403"}, {"completeUntil", nullptr}, {"timeline", nullptr}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "the archiver cannot store new revisions: 403");
+}
+
 TEST_F(ArchivePodTest, AnOutageOfTheStoreIsReportedAlsoRightAfterARestore) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
     api::EtcdCluster forked;

@@ -58,6 +58,8 @@ void Drill::Disturb(io::Clock::Instant until) {
 }
 
 void Drill::CheckStores() {
+  if (kube::Text(scene().Cluster(), "/status/defaults") == "1")
+    return Fail("the cluster has fallen back to the defaults of the first release");
   if (model_.has_lost_objects()) return;
   const std::vector<WriteId> owed = ledger_.OwedUpTo(last_write_);
   if (!owed.empty()) Count("the store has what it owes");
