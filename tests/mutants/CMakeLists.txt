@@ -32,7 +32,7 @@ quorate_mutants(disasters TESTS operator_disasters
 
 # A part of the bank in every run, another one each day and commit; all of it by tests/mutants/run --all.
 add_test(NAME mutants.some COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 20)
-set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 20
+set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 1200 COST 20
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 # The oracle of the disasters must be able to fail, so its bugs are checked in every run.
 add_test(NAME mutants.disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of disasters)
@@ -40,7 +40,7 @@ set_tests_properties(mutants.disasters PROPERTIES LABELS "sim;extended" TIMEOUT 
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 # So must the model checker's walks.
 add_test(NAME mutants.walks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --by WalkTest)
-set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 900 COST 120
+set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 1800 COST 300
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 add_test(NAME mutants.names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --names)
 set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)

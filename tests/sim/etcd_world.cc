@@ -468,6 +468,7 @@ Status EtcdWorld::ServeDatabase(Cluster& cluster, const Method& method, const Me
     usage.set_prefix("/jobs/");
     usage.set_bytes(static_cast<std::uint64_t>(kQuotaBytes * percent_of_quota / 100));
     usage.set_old_bytes(usage.bytes() / 4);
+    *As<quoratepb::KeySpaceResponse>(response).mutable_total() = usage;
     return {};
   }
   if (path == etcdclient::kHashKv.path) {

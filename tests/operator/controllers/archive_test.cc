@@ -391,24 +391,6 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
   EXPECT_NE(Summary({Full(20)}).problem, "") << "a branch time in the future hides nothing";
 }
 
-TEST_F(ArchivePodTest, WrongCredentialsAreReportedAlsoRightAfterARestore) {
-  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
-    const auto then =
-        std::chrono::floor<std::chrono::seconds>(clock_.WallNow()) - std::chrono::seconds(60);
-    api::EtcdCluster forked;
-    model::Fork(forked, "Undo", then);
-    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
-    object["status"]["conditions"] = Json::array({{{"type", "Available"},
-                                                   {"status", "True"},
-                                                   {"reason", "HasQuorum"},
-                                                   {"lastTransitionTime", api::FormatTime(then)}}});
-  });
-  Reconcile();
-  RunPod();
-  Report({{"problem", "403"}, {"completeUntil", nullptr}, {"timeline", nullptr}});
-  EXPECT_EQ(Summary({Full(20)}).problem, "the archiver cannot store new revisions: 403");
-}
-
 TEST_F(ArchivePodTest, AnOutageOfTheStoreIsReportedAlsoRightAfterARestore) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
     api::EtcdCluster forked;
@@ -421,6 +403,15 @@ TEST_F(ArchivePodTest, AnOutageOfTheStoreIsReportedAlsoRightAfterARestore) {
   EXPECT_EQ(Summary({Full(20)}).problem, "") << "this pod is about to be replaced";
   Report({{"problem", "connection refused"}, {"lagSeconds", 89}});
   EXPECT_TRUE(Summary({Full(20)}).problem.ends_with(": connection refused"));
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+    api::EtcdCluster forked;
+    model::Fork(forked, "Undo", std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
+    object["status"]["conditions"] = Json::parse(
+        R"([{"type":"Available","status":"True","lastTransitionTime":"2020-01-01T00:00:00Z"}])");
+  });
+  Report({{"problem", "403"}, {"completeUntil", nullptr}, {"timeline", nullptr}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "the archiver cannot store new revisions: 403");
 }
 
 TEST_F(ArchivePodTest, ABaseBackupThatAQuotaRefusesMakesBackupsUnhealthy) {
