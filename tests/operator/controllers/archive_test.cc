@@ -87,6 +87,16 @@ class ArchivePodTest : public BackupTest {
     Reconcile();
   }
 
+  void StartAfterRestore() {
+    api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+      api::EtcdCluster forked;
+      model::Fork(forked, "Undo", std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+      object["metadata"]["annotations"].update(Json(forked.meta.annotations));
+    });
+    Reconcile();
+    RunPod();
+  }
+
   std::string report_;
   int polls_ = 0;
   backup::ArchiveController archives_{
@@ -366,14 +376,7 @@ TEST_F(ArchivePodTest, BackupsFromBeforeARestoreAreNoBaseBackups) {
 
 // BackupHealthy used to be False, with a Warning event, after every restore.
 TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
-  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
-    const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-    api::EtcdCluster forked;
-    model::Fork(forked, "Undo", now);
-    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
-  });
-  Reconcile();
-  RunPod();
+  StartAfterRestore();
   Report({{"completeUntil", nullptr}});
   EXPECT_EQ(Summary({Full(20)}).problem, "");
   Report({{"needsBaseBackup", true}});
@@ -392,24 +395,19 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
 }
 
 TEST_F(ArchivePodTest, AnOutageOfTheStoreIsReportedAlsoRightAfterARestore) {
-  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
-    api::EtcdCluster forked;
-    model::Fork(forked, "Undo", std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
-    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
-  });
-  Reconcile();
-  RunPod();
+  StartAfterRestore();
   Report({{"problem", "no leader"}, {"lagSeconds", 89}, {"timeline", "initial"}});
   EXPECT_EQ(Summary({Full(20)}).problem, "") << "this pod is about to be replaced";
   Report({{"problem", "connection refused"}, {"lagSeconds", 89}});
   EXPECT_TRUE(Summary({Full(20)}).problem.ends_with(": connection refused"));
-  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
-    api::EtcdCluster forked;
-    model::Fork(forked, "Undo", std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
-    object["metadata"]["annotations"].update(Json(forked.meta.annotations));
+}
+
+TEST_F(ArchivePodTest, WrongCredentialsAreReportedAlsoRightAfterARestore) {
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& object) {
     object["status"]["conditions"] = Json::parse(
         R"([{"type":"Available","status":"True","lastTransitionTime":"2020-01-01T00:00:00Z"}])");
   });
+  StartAfterRestore();
   Report({{"problem", "403"}, {"completeUntil", nullptr}, {"timeline", nullptr}});
   EXPECT_EQ(Summary({Full(20)}).problem, "the archiver cannot store new revisions: 403");
 }
