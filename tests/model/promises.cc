@@ -157,6 +157,12 @@ bool WouldVoteForDisk(Member voter, const Member& candidate) {
   });
 }
 
+bool EndsWithAWrite(const server::raft::Core& core) {
+  if (core.last_index() < core.first_index()) return false;
+  const server::raft::Entry& last = core.log().At(core.last_index());
+  return last.type == server::raft::EntryType::kNormal && !last.data.view().empty();
+}
+
 // The voter that stays alone is not left without hope: once the removed one counts no more, the
 // other's disk says by itself that the removal is committed, or the removed one can still vote for
 // what it has.
@@ -165,9 +171,13 @@ std::string CheckSurvivor(Members members) {
     const Member& gone = *members[at];
     const auto& voters = gone.core().config().voters();
     if (voters.size() != 1 || voters[0] == gone.core().id()) continue;
+    if (gone.leads() && EndsWithAWrite(gone.core())) {
+      return Name(gone) + " has appended a write behind the removal that leaves one voter";
+    }
     const Member& stays = *members[voters[0].value - 1];
     const server::raft::Config& config = stays.core().config();  // a crash does not undo a removal
     if (config.voters().size() != 2 || !config.IsVoter(gone.core().id())) continue;
+    if (stays.applied() < stays.disk().hard_state.commit) continue;  // it still replays its log
     if (stays.disk().hard_state.commit < gone.applied() && !WouldVoteForDisk(gone, stays)) {
       return Name(stays) + " stays alone, and after a crash it would need the vote of " +
              Name(gone) + ", which refuses it";
