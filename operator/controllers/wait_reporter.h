@@ -1,4 +1,4 @@
-// WaitReporter: exports which objects wait for a person. One controller serves all kinds.
+// WaitReporter: exports which objects need attention. One controller serves all kinds.
 //
 // An object that is not ready counts, unless its reason is known to pass by itself or to have
 // another alert. ClusterController reports the EtcdClusters (cluster/status/attention.h).

@@ -131,9 +131,8 @@ struct Metrics::Impl {
                   "Number of reconcile steps taken for clusters, by kind and outcome");
   Family<Gauge>& conditions = MakeGauge(registry, "quorate_operator_cluster_condition",
                                         "Condition of a cluster: 1 true, 0 false, -1 unknown");
-  WaitGauges waits{
-      MakeGauge(registry, "quorate_operator_waiting",
-                "1 for each object that may be waiting for a person, with the reason")};
+  WaitGauges waits{MakeGauge(registry, "quorate_operator_waiting",
+                             "1 for each object that may need attention, with the reason")};
   Family<Gauge>& backup_scheduled =
       MakeGauge(registry, "quorate_operator_backup_scheduled",
                 "1 for each cluster that is not hibernating, once a scheduled backup has been due");

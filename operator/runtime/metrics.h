@@ -55,7 +55,7 @@ class Metrics {
                         double value);
   void ForgetClusterCondition(std::string_view ns, std::string_view name,
                               std::string_view condition);
-  // Says why an object waits for a person; nullopt: it does not, or it is gone.
+  // Says why an object needs attention; nullopt: it does not, or it is gone.
   void Waiting(std::string_view kind, std::string_view ns, std::string_view name,
                const std::optional<std::string>& reason);
   void ClusterBackups(std::string_view ns, std::string_view name, const BackupFigures& figures);

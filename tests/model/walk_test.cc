@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kEvents = 1200;
 
-std::string Story(const Walk& walk, std::uint64_t seed, std::uint64_t walks = 1) {
+std::string Report(const Walk& walk, std::uint64_t seed, std::uint64_t walks = 1) {
   return walk.Transcript() + "again: QUORATE_SEED=" + std::to_string(seed) +
          " QUORATE_WALKS=" + std::to_string(walks) + "\n";
 }
@@ -28,7 +28,7 @@ TEST(WalkTest, NoWalkBreaksAnInvariant) {
   std::set<std::size_t> sizes;
   for (std::uint64_t seed = first; seed < first + walks; ++seed) {
     Walk walk(seed);
-    ASSERT_TRUE(walk.Run(kEvents)) << Story(walk, seed) << "broken: " << walk.violation();
+    ASSERT_TRUE(walk.Run(kEvents)) << Report(walk, seed) << "broken: " << walk.violation();
     all += walk.coverage();
     sizes.insert(walk.size());
   }
@@ -51,7 +51,7 @@ TEST(WalkTest, NoBranchFromARareStateBreaksAnInvariant) {
   Branches branches;
   for (std::uint64_t seed = first; seed < first + walks; ++seed) {
     if (const std::optional<Walk> broken = branches.Run(Walk(seed), kEvents)) {
-      FAIL() << Story(*broken, first, seed - first + 1) << "broken: " << broken->violation();
+      FAIL() << Report(*broken, first, seed - first + 1) << "broken: " << broken->violation();
     }
   }
   std::cout << walks << " walks: " << branches.branches() << " branches, " << branches.situations()
@@ -65,9 +65,9 @@ TEST(WalkTest, NoStateNearAWalkBreaksAnInvariant) {
   for (std::uint64_t seed = first; seed < first + walks; ++seed) {
     const std::size_t events = 1 + (seed * 7919 % kEvents);
     Walk walk(seed);
-    ASSERT_TRUE(walk.Run(events)) << Story(walk, seed) << "broken: " << walk.violation();
+    ASSERT_TRUE(walk.Run(events)) << Report(walk, seed) << "broken: " << walk.violation();
     const Found found = Space(walk.Around(5000)).SearchFrom(walk.Here());
-    ASSERT_EQ(found.violation, "") << Story(walk, seed) << found.transcript;
+    ASSERT_EQ(found.violation, "") << Report(walk, seed) << found.transcript;
     EXPECT_GT(found.states, 1U);
   }
 }

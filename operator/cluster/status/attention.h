@@ -1,4 +1,4 @@
-// FindAttention: whether a cluster waits for a person, for the metric that the alerts read.
+// FindAttention: whether a cluster needs attention, for the metric that the alerts read.
 //
 // Every wait of the planner counts, unless it is known to end by itself: a hibernation, a
 // maintenance window, a fleet's turn, or a transfer of data. So a new rule cannot forget its alert.
