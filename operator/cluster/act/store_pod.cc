@@ -144,6 +144,7 @@ Json OnMembersSpec(const JobSpec& job, const api::BackupStoreSpec& store, const 
   if (!job.replaces_member && job_spec.contains("priorityClassName"))
     spec["priorityClassName"] = job_spec["priorityClassName"];
   Json& user = spec["securityContext"];
+  if (user.is_null()) user = Json::object();  // spec.pod.spec may remove it
   AddGroups(job_spec.value("/securityContext/supplementalGroups"_json_pointer, Json()), user);
   // Only their owner can read new backups, until the kubelet gives them to the pod's fsGroup.
   if (store.pvc) user.erase("fsGroupChangePolicy");

@@ -273,6 +273,14 @@ TEST_F(MalformedTest, AFleetReportsTheField) {
               HasSubstr("InvalidDefaults: spec.defaults.pod.spec.volumes: must be a list"));
 }
 
+TEST_F(MalformedTest, AClusterMayRemoveThePodsSecurityContext) {
+  TryEach({ParseJson(R"({"securityContext": null})")}, [](Scene& scene, const Json& value) {
+    SetField(scene, resources::kEtcdClusters, "/spec/pod/spec", value);
+    scene.StartOperator();
+    scene.Second();
+  });
+}
+
 TEST_F(MalformedTest, NoTypeInAClustersPodSpecThrows) {
   TryField(resources::kEtcdClusters, "/spec/pod/spec", SamplePodSpec("server"));
 }
