@@ -4,6 +4,7 @@
 
 #include "foundation/base/mutex.h"
 #include "foundation/http/http_session.h"
+#include "foundation/net/any_on_its_loop.h"
 
 namespace quorate::http {
 namespace {
@@ -21,6 +22,7 @@ class Exchange final : public HttpExchange, public std::enable_shared_from_this<
   const HttpRequest& request() const override { return request_; }
   const net::Connection& connection() const override { return *session_->connection(); }
   net::EventLoop& loop() override { return session_->connection()->loop(); }
+  void MarkEndless() override { session_->MarkEndless(number_); }
 
   void ReadBody(std::size_t bytes_max, std::function<void(Result<std::string>)> done) override {
     struct Collected {
@@ -205,15 +207,29 @@ void HttpServer::SetKeepAlive(bool enabled) {
   }
 }
 
+void HttpServer::BeginDrain() {
+  {
+    MutexLock lock(impl_->mutex);
+    impl_->draining = true;
+  }
+  for (const auto& session : impl_->Sessions()) {
+    session->connection()->loop().Post([session] { session->Drain(); });
+  }
+}
+
+bool HttpServer::HasRunningRequests() const {
+  return net::AnyOnItsLoop(
+      impl_->Sessions(), [](HttpSession& session) { return &session.connection()->loop(); },
+      [](const HttpSession& session) { return session.has_running_request(); });
+}
+
 void HttpServer::Drain(std::chrono::milliseconds patience) {
   {
     MutexLock lock(impl_->mutex);
     impl_->draining = true;
   }
   if (patience.count() > 0) {
-    for (const auto& session : impl_->Sessions()) {
-      session->connection()->loop().Post([session] { session->Drain(); });
-    }
+    BeginDrain();
     MutexLock lock(impl_->mutex);
     impl_->emptied.wait_for(impl_->mutex, patience, [this]() QUORATE_REQUIRES(impl_->mutex) {
       return impl_->sessions.empty();

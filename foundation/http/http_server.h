@@ -70,6 +70,8 @@ class HttpExchange {
   virtual void OnDrained(std::function<void()> drained) = 0;
   // `cancelled` is called once, on the loop, if the connection ends before the answer does.
   virtual void OnCancel(std::function<void()> cancelled) = 0;
+  // The answer may never come or end, so a server that stops does not wait for it. Loop only.
+  virtual void MarkEndless() {}
 };
 
 class HttpServer {
@@ -89,6 +91,10 @@ class HttpServer {
   // is interrupted. Any thread.
   void SetKeepAlive(bool enabled);
 
+  // Refuses new connections, and closes idle ones now and busy ones after their answer. Any thread.
+  void BeginDrain();
+  // Whether a request that is not endless awaits its answer. Blocks. REQUIRES: as for Drain.
+  bool HasRunningRequests() const;
   // Closes idle connections now, busy ones after their answer, and all that remain after
   // `patience`. Blocks. REQUIRES: not called on a loop of the connections.
   void Drain(std::chrono::milliseconds patience);

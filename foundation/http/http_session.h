@@ -47,7 +47,11 @@ class HttpSession final : public net::ConnectionHandler,
   void Abort(std::uint64_t exchange);
   void SetDrained(std::uint64_t exchange, std::function<void()> drained);
   void SetCancelled(std::uint64_t exchange, std::function<void()> cancelled);
+  void MarkEndless(std::uint64_t exchange) { endless_exchange_ = exchange; }
 
+  bool has_running_request() const {
+    return phase_ == Phase::kAnswering && exchange_ != endless_exchange_;
+  }
   const std::shared_ptr<net::Connection>& connection() const { return connection_; }
   // Whether the connection is closed, so that no call has any effect. Any thread.
   bool over() const { return over_.load(std::memory_order_acquire); }
@@ -82,6 +86,7 @@ class HttpSession final : public net::ConnectionHandler,
   std::string input_;  // received but not yet parsed
   Phase phase_ = Phase::kHead;
   std::uint64_t exchange_ = 0;
+  std::uint64_t endless_exchange_ = 0;
   bool idle_ = false;  // between two requests
   bool advancing_ = false;
   bool draining_ = false;

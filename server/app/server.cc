@@ -416,7 +416,9 @@ void Server::Impl::ServeOn() {
 void Server::Impl::Stop(bool flush) {
   if (std::exchange(stopped, true)) return;
   if (ports != nullptr) {
+    if (client_api != nullptr) client_api->fitness_monitor().Stop();
     ports->CloseClients();
+    ports->FinishCalls();
     StopNode();
     EndConnections();
     CloseData(flush);
@@ -425,7 +427,6 @@ void Server::Impl::Stop(bool flush) {
 }
 
 void Server::Impl::StopNode() {
-  if (client_api != nullptr) client_api->fitness_monitor().Stop();
   ports->peer_loop().RunSync([this] {
     if (duties != nullptr) duties->Stop();
     if (guard != nullptr) guard->Stop();

@@ -7,11 +7,12 @@
 //
 // Stop ends the parts in this order, each while those that it needs are still there:
 //
-//   1. The listeners for clients and metrics. Open connections stay.
+//   1. The listeners for clients and metrics. Clients get a GOAWAY, and their running calls finish.
+//      Streams stay open.
 //   2. The duties and guards, so that this member proposes nothing by itself any more.
 //   3. The node. A leader hands leadership over, for which it needs the other members. Then every
-//      client that waits gets an answer.
-//   4. The connections of clients, after the answers have gone out.
+//      client that still waits gets an error.
+//   4. The streams and connections of clients, after the answers have gone out.
 //   5. The peer transport, and then the connections of other members: its streams would keep them
 //      open.
 //   6. The background threads. They may have been sending a snapshot over one of those connections.

@@ -125,7 +125,10 @@ void Read(const api::Context& context, const ExchangePtr& exchange, const KeyPat
   if (!since.ok()) return exchange->Respond(Refuse(kBadIndex, since.error().message));
   const Result<bool> wait = form.IsTrue("wait");
   if (!wait.ok()) return exchange->Respond(Refuse(kBadField, wait.error().message));
-  if (*wait) return AwaitChange(context, exchange, key_path, *since);
+  if (*wait) {
+    exchange->MarkEndless();
+    return AwaitChange(context, exchange, key_path, *since);
+  }
   api::CallInternally(
       context, std::make_shared<V2Call>(exchange), RangeOf(key_path),
       [exchange, key_path](const Result<etcdserverpb::RangeResponse>& answer) {

@@ -11,8 +11,9 @@
 namespace quorate::server::listeners {
 namespace {
 
-// Time for the last responses to reach their clients.
+// Time for running calls to end, and for the last responses to reach their clients.
 constexpr auto kCallDrainTimeout = std::chrono::seconds(3);
+constexpr std::chrono::milliseconds kResponseDrainMin{500};
 constexpr auto kHttpDrainTimeout = std::chrono::milliseconds(100);
 
 using Listeners = std::vector<std::unique_ptr<net::Listener>>;
@@ -184,8 +185,15 @@ void Ports::CloseClients() {
   Close(metrics_listeners_);
 }
 
+void Ports::FinishCalls() {
+  const auto began = net::EventLoop::Now();
+  for (rpc::Server* server : client_servers()) server->BeginDrain();
+  for (rpc::Server* server : client_servers()) server->AwaitCalls(began + kCallDrainTimeout);
+  drain_time_ = std::chrono::ceil<std::chrono::milliseconds>(net::EventLoop::Now() - began);
+}
+
 void Ports::DrainClients() {
-  client_server_->Drain(kCallDrainTimeout);
+  client_server_->Drain(std::max(kCallDrainTimeout - drain_time_, kResponseDrainMin));
   http_server_->Drain(kHttpDrainTimeout);
   metrics_server_->Drain(kHttpDrainTimeout);
 }

@@ -80,8 +80,11 @@ class Ports {
 
   // Closes the listeners for clients and metrics. Open connections stay.
   void CloseClients();
-  // Waits a few seconds at most for client calls to finish, and closes their connections. REQUIRES:
-  // CloseClients().
+  // Sends the clients elsewhere, and waits a few seconds at most for their running calls. Streams
+  // stay open. REQUIRES: CloseClients().
+  void FinishCalls();
+  // Ends the streams, and closes the connections when the last responses have gone out. REQUIRES:
+  // FinishCalls().
   void DrainClients();
   // Closes the listeners for members, and their connections. Stop the peer transport before,
   // because its streams do not end by themselves.
@@ -114,6 +117,7 @@ class Ports {
   Listeners client_http_listeners_;
   Listeners metrics_listeners_;
   bool serves_peers_ = false;
+  std::chrono::milliseconds drain_time_{0};  // that FinishCalls has used
 };
 
 }  // namespace quorate::server::listeners

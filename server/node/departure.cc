@@ -29,6 +29,11 @@ bool Departure::AwaitsNextLeader(Instant now, bool undecided, bool connected) co
   return connected && undecided && now < stop_deadline_;
 }
 
+bool Departure::RelaysProposals(Instant now) {
+  if (!relays_until_) relays_until_ = now + options_.relay_time;
+  return now < *relays_until_;
+}
+
 void Departure::NoteRemoved(Instant now) {
   if (!ends_at_) ends_at_ = now + options_.stay_max;  // time to tell the others
 }

@@ -2,7 +2,7 @@
 //
 // Its three parts do not depend on each other. A transfer of leadership is answered once: when the
 // target leads, or with an error. A stopping leader waits for the next leader, which needs its
-// vote. A removed member stays for a while, to tell the others that the removal is committed.
+// vote, and then passes on what the followers sent before they heard of it. A removed member stays for a while, to tell the others that the removal is committed.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -25,6 +25,7 @@ class Departure {
   struct Options {
     std::chrono::nanoseconds transfer_timeout = std::chrono::seconds(7);
     std::chrono::nanoseconds stay_max = std::chrono::seconds(2);  // stopping, or removed
+    std::chrono::nanoseconds relay_time = std::chrono::milliseconds(100);  // a round trip or more
   };
 
   explicit Departure(Options options) : options_(options) {}
@@ -44,6 +45,8 @@ class Departure {
   // Whether a stopping member stays until the next leader is elected. `undecided`: no other member
   // leads yet. `connected`: the next leader was chosen and can be reached.
   bool AwaitsNextLeader(Instant now, bool undecided, bool connected) const;
+  // Whether a stopping member still stays for proposals, from the first call on.
+  bool RelaysProposals(Instant now);
   // Ends the stop; the caller calls the result.
   std::function<void()> EndStop() { return std::exchange(stop_done_, nullptr); }
 
@@ -64,6 +67,7 @@ class Departure {
   std::function<void()> stop_done_;  // set: stopping
   MemberId next_leader_;             // chosen by a stopping leader; 0: none
   Instant stop_deadline_;            // until then a stopping member waits for the next leader
+  std::optional<Instant> relays_until_;
   std::optional<Instant> ends_at_;   // set: this member was removed, and its process exits then
 };
 

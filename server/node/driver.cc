@@ -111,8 +111,10 @@ Driver::Driver(Parts parts, const Options& options)
       first_election_(parts.self, options.first_election_early),
       marks_({.entries = options.snapshot_count, .log_bytes_max = options.log_bytes_max},
              parts.mark.index, core_.applied(), core_.config().ToConfState()),
+      transfer_(options.election_timeout),
       departure_({.transfer_timeout = options.request_timeout(),
-                  .stay_max = 2 * options.election_timeout}),
+                  .stay_max = 2 * options.election_timeout,
+                  .relay_time = options.heartbeat_interval}),
       now_(clock_.Now()),
       next_tick_(now_ + options.heartbeat_interval) {
   parts.log.clock = parts.clock;
@@ -301,15 +303,21 @@ void Driver::ExpectWritten() {
   inbox_.WakeForWritten(wake);
 }
 
+// During a transfer the core would drop the followers' proposals. Afterwards it forwards them.
+bool Driver::HoldsForwarded() const {
+  return Gathering() || transfer_.IsRunning(core_, now_);
+}
+
 void Driver::StepMessages() {
   for (raft::Message& message : arrivals_.messages) {
-    if (message.type == raft::MessageType::kProp && Gathering()) {
+    transfer_.NoteMessage(message, now_);
+    if (message.type == raft::MessageType::kProp && HoldsForwarded()) {
       proposer_.Gather(std::move(message));
     } else {
       core_.Step(std::move(message));
     }
   }
-  if (proposer_.has_gathered() && !Gathering()) proposer_.StepGathered(core_);
+  if (proposer_.has_gathered() && !HoldsForwarded()) proposer_.StepGathered(core_);
 }
 
 // Runs the serializable reads. After a restart they wait until everything that was committed before
@@ -460,6 +468,7 @@ void Driver::Publish() {
   RaftStatus status;
   status.self = self_;
   status.leader = core_.leader();
+  status.is_leaderless = core_.leader().value == 0 && !transfer_.IsRunning(core_, now_);
   status.term = core_.term();
   status.role = core_.role();
   status.committed = core_.committed();
@@ -522,6 +531,8 @@ void Driver::ContinueStop() {
   const MemberId next = departure_.next_leader();
   const bool connected = next.value != 0 && network_.ConnectedSince(next).has_value();
   if (departure_.AwaitsNextLeader(now_, undecided, connected)) return;
+  const bool is_replaced = connected && !undecided && core_.leader() != self_;
+  if (is_replaced && departure_.RelaysProposals(now_)) return;
   SubmitHardState();  // so that the next start knows the last commit index
   stopped_ = true;
   AnswerEverybody();

@@ -31,6 +31,7 @@
 #include "server/node/departure.h"
 #include "server/node/first_election.h"
 #include "server/node/inbox.h"
+#include "server/node/leader_transfer.h"
 #include "server/node/log_writer.h"
 #include "server/node/lost_proposals.h"
 #include "server/node/marks.h"
@@ -107,6 +108,7 @@ class Driver final : public Node {
   std::uint64_t NextRequestId() override { return ids_.Next(); }
   RaftStatus status() const override { return status_.status(); }
   MemberId leader() const override { return status_.leader(); }
+  bool is_leaderless() const override { return status_.is_leaderless(); }
   Term term() const override { return status_.term(); }
   bool is_learner() const override { return status_.is_learner(); }
 
@@ -143,8 +145,8 @@ class Driver final : public Node {
   // Campaigns without waiting for the election timeout. Any thread; for a cluster of one, and
   // tests.
   void Campaign();
-  // Hands leadership over if this member leads, to the voter that has been connected the longest;
-  // then answers all clients that still wait, and stops. `done` is called on the loop.
+  // Hands leadership over if this member leads, to the voter that has been connected the longest,
+  // and passes the followers' last proposals on to it. Then answers all clients that still wait, and stops. `done` is called on the loop.
   void Stop(std::function<void()> done);
 
  private:
@@ -157,6 +159,7 @@ class Driver final : public Node {
   void TakeArrivals();
   void StepMessages();
   bool Gathering() const;
+  bool HoldsForwarded() const;
   void Pace();
   void ExpectWritten();
   void RunReads();
@@ -224,6 +227,7 @@ class Driver final : public Node {
   FirstElection first_election_;
   BatchPolicy batch_policy_;
   Marks marks_;
+  LeaderTransfer transfer_;
   Departure departure_;
 
   // The turn.

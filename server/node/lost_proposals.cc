@@ -15,7 +15,7 @@ std::optional<std::uint64_t> LostProposals::TakeLost(Term applied) {
   return ended_;
 }
 
-// A leader that hands over drops proposals without an answer, so a change of leader without any
+// etcd and earlier releases drop proposals while they hand over, so a change of leader without any
 // failure makes them doubtful, too.
 bool LostProposals::NoteLeader(MemberId leader, Instant now, std::uint64_t forwarded) {
   if (leader.value == 0 || leader == leader_) return false;

@@ -29,6 +29,7 @@ namespace quorate::server::node {
 struct RaftStatus {
   MemberId self;
   MemberId leader;  // 0: none known
+  bool is_leaderless = true;  // see Node
   Term term;
   raft::Role role = raft::Role::kFollower;
   LogIndex committed;
@@ -89,6 +90,8 @@ class Node {
 
   // The same facts one by one, cheap enough for every request.
   virtual MemberId leader() const = 0;  // 0: none known
+  // Whether no leader is known, unless that is because leadership is being transferred.
+  virtual bool is_leaderless() const { return leader() == MemberId{}; }
   virtual Term term() const = 0;
   virtual bool is_learner() const = 0;
 };

@@ -4,8 +4,8 @@
 // went out is never proposed again, since it may still be committed. Each proposal is answered
 // once: when its entry is applied, or with an error, such as a timeout.
 //
-// While a leader gathers proposals for its next write (batch_policy.h), proposals that followers
-// have forwarded wait here, too. Their clients wait at the followers.
+// While a leader gathers proposals for its next write (batch_policy.h) or transfers leadership,
+// proposals that followers have forwarded wait here, too. Their clients wait at the followers.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -41,7 +41,7 @@ class Proposer {
   // Hands everything queued and parked to the core.
   void Flush(raft::Core& core);
 
-  // A message with proposals from a follower waits for the next write.
+  // A message with proposals from a follower waits until StepGathered.
   void Gather(raft::Message message);
   bool has_gathered() const { return !gathered_.empty(); }
   // Hands these messages to the core.

@@ -7,6 +7,7 @@ namespace quorate::server::node {
 
 void PublishedStatus::Publish(RaftStatus status) {
   leader_.store(status.leader.value, std::memory_order_relaxed);
+  leaderless_.store(status.is_leaderless, std::memory_order_relaxed);
   term_.store(status.term.value, std::memory_order_relaxed);
   learner_.store(status.is_learner, std::memory_order_relaxed);
   NoteProgress(status.committed, status.applied);

@@ -32,6 +32,7 @@ class PublishedStatus {
   // The last published RaftStatus, with the newest commit index and applied index.
   RaftStatus status() const;
   MemberId leader() const { return MemberId{leader_.load(std::memory_order_relaxed)}; }
+  bool is_leaderless() const { return leaderless_.load(std::memory_order_relaxed); }
   Term term() const { return Term{term_.load(std::memory_order_relaxed)}; }
   bool is_learner() const { return learner_.load(std::memory_order_relaxed); }
   // How many committed entries are not applied yet.
@@ -40,6 +41,7 @@ class PublishedStatus {
 
  private:
   std::atomic<std::uint64_t> leader_{0};
+  std::atomic<bool> leaderless_{true};
   std::atomic<std::uint64_t> term_{0};
   std::atomic<bool> learner_{false};
   std::atomic<std::uint64_t> committed_{0};

@@ -189,7 +189,10 @@ bool Core::RestoreSnapshot(const Snapshot& snapshot) {
 
 void Core::ForwardToLeader(Message& message) {
   if (leader_.value == 0) return Drop(message, "no leader");
-  if (leader_ == message.from) return Drop(message, "its sender leads");
+  if (leader_ == message.from) {
+    if (message.type != MessageType::kProp) return Drop(message, "its sender leads");
+    message.from = id();  // its sender has succeeded this member, and the client still waits there
+  }
   message.to = leader_;
   if (message.type == MessageType::kTransferLeader) message.term = term_;
   Send(std::move(message));

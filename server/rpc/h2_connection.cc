@@ -497,6 +497,13 @@ void H2Connection::Drain() {
   GoAway();
 }
 
+bool H2Connection::HasRunningCalls() const {
+  for (const H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
+    if (stream->is_running_call()) return true;
+  }
+  return false;
+}
+
 void H2Connection::FinishDrain() {
   if (draining_ == Draining::kNoticed) {
     draining_ = Draining::kGoaway;

@@ -49,6 +49,9 @@ class H2Connection final : public net::ConnectionHandler,
   // Sends the last GOAWAY. The client closes the connection when it has read its last response;
   // only a server that stops closes it first.
   void FinishDrain();
+  // Whether the client may still begin a call.
+  bool accepts_calls() const { return !failed_ && draining_ != Draining::kGoaway; }
+  bool HasRunningCalls() const;
   // For Server::SetShedding.
   void NoteUnavailable() {
     if (context_->shedding) GoAway();

@@ -89,6 +89,8 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
     if (kind_ == Kind::kUnary) return method_served_->endless;
     return kind_ == Kind::kStreaming && (!remote_closed_ || method_served_->endless);
   }
+  // Whether a server that stops waits for this stream.
+  bool is_running_call() const { return !endless() && !is_http_endless_ && !cancelled(); }
   void WriteOut(net::Connection& out, std::string_view frame_header, std::size_t bytes);
   // Called after a round of writing; tells the handler when much of its data has been sent.
   void Sent();
@@ -118,6 +120,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void WantBody();
   void ResumeBody();
   void Reset();
+  void MarkHttpEndless() { is_http_endless_ = true; }
 
  private:
   void DispatchGrpc();
@@ -164,6 +167,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   std::optional<std::string> request_;  // the message of a unary call, when it has come
   bool remote_closed_ = false;          // the client will send no more
   bool half_close_told_ = false;        // and a gRPC stream's handler knows it
+  bool is_http_endless_ = false;
 
   const Router::Method* method_served_ = nullptr;  // of a gRPC call that is served
   CallState state_;

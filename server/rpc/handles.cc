@@ -124,6 +124,7 @@ class HttpHandle final : public http::HttpExchange {
   const http::HttpRequest& request() const override { return request_; }
   const net::Connection& connection() const override { return stream_->connection(); }
   net::EventLoop& loop() override { return stream_->context().loop; }
+  void MarkEndless() override { stream_->MarkHttpEndless(); }
 
   void ReadBody(std::size_t bytes_max, std::function<void(Result<std::string>)> done) override {
     auto body = std::make_shared<std::string>();

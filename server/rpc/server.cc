@@ -1,10 +1,12 @@
 #include "server/rpc/server.h"
 
 #include <algorithm>
+#include <thread>
 #include <unordered_map>
 #include <vector>
 
 #include "foundation/base/mutex.h"
+#include "foundation/net/any_on_its_loop.h"
 #include "server/rpc/h2_connection.h"
 
 namespace quorate::server::rpc {
@@ -16,6 +18,16 @@ constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 // connection, so 100 retries last 8 s even if five servers shed.
 constexpr auto kSheddingDelay = std::chrono::milliseconds(400);
 constexpr std::size_t kDelayedBytesMax = 4096;
+// How long a client has to notice that the server stops. gRPC's C++ client does not read an idle
+// connection, so it answers no PING. An HTTP/1.1 client learns it only from a response.
+constexpr auto kNoticeTime = std::chrono::milliseconds(250);
+constexpr auto kDrainPollInterval = std::chrono::milliseconds(5);
+
+template <typename Predicate>
+void WaitWhile(Predicate holds, std::chrono::steady_clock::time_point deadline) {
+  while (net::EventLoop::Now() < deadline && holds())
+    std::this_thread::sleep_for(kDrainPollInterval);
+}
 
 }  // namespace
 
@@ -175,6 +187,27 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
     return all;
   }
 
+  void PostToAll(void (H2Connection::*step)()) {
+    for (const auto& connection : Connections())
+      connection->context()->loop.Post([connection, step] { (*connection.*step)(); });
+  }
+
+  bool AnyConnection(bool (H2Connection::*holds)() const) {
+    return net::AnyOnItsLoop(
+        Connections(), [](H2Connection& one) { return &one.context()->loop; }, std::mem_fn(holds));
+  }
+
+  void RefuseConnections() {
+    {
+      MutexLock lock(mutex);
+      draining = true;
+    }
+    for (const auto& detector : Detectors()) {
+      detector->loop().RunSync([&detector] { detector->Close(); });
+      detector->loop().RunSync([] {});
+    }
+  }
+
   const ServerOptions options;
   const std::shared_ptr<const Router> router;
   const std::shared_ptr<ServerCounters> counters;
@@ -188,6 +221,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
       QUORATE_GUARDED_BY(mutex);
   bool draining QUORATE_GUARDED_BY(mutex) = false;
   std::atomic<bool> shedding{false};
+  std::chrono::steady_clock::time_point drain_began;
   http::HttpServer http;
 };
 
@@ -220,28 +254,44 @@ void Server::Accept(std::shared_ptr<net::Connection> connection) {
   }
 }
 
+void Server::BeginDrain() {
+  impl_->drain_began = net::EventLoop::Now();
+  SetKeepAlive(false);
+}
+
+// A connection that was accepted may already carry a request, so it gets the same notice.
+void Server::AwaitCalls(std::chrono::steady_clock::time_point deadline) {
+  WaitWhile(
+      [this] {
+        impl_->PostToAll(&H2Connection::GoAway);
+        return !impl_->Detectors().empty() || impl_->http.connection_count() > 0 ||
+               impl_->AnyConnection(&H2Connection::accepts_calls);
+      },
+      impl_->drain_began + kNoticeTime);
+  impl_->RefuseConnections();
+  impl_->PostToAll(&H2Connection::GoAway);
+  impl_->PostToAll(&H2Connection::FinishDrain);
+  impl_->http.BeginDrain();
+  WaitWhile(
+      [this] {
+        return impl_->AnyConnection(&H2Connection::HasRunningCalls) ||
+               impl_->http.HasRunningRequests();
+      },
+      deadline);
+}
+
 void Server::Drain(std::chrono::milliseconds patience) {
-  {
-    MutexLock lock(impl_->mutex);
-    impl_->draining = true;
-  }
   const auto deadline = net::EventLoop::Now() + patience;
-  for (const auto& detector : impl_->Detectors()) {
-    detector->loop().RunSync([&detector] { detector->Close(); });
-    detector->loop().RunSync([] {});
-  }
+  impl_->RefuseConnections();
   if (patience.count() > 0) {
     const auto ask_all = [this](void (H2Connection::*step)(), std::chrono::milliseconds time) {
-      for (const auto& connection : impl_->Connections()) {
-        connection->context()->loop.Post([connection, step] { (*connection.*step)(); });
-      }
+      impl_->PostToAll(step);
       MutexLock lock(impl_->mutex);
       impl_->emptied.wait_for(impl_->mutex, time, [this]() QUORATE_REQUIRES(impl_->mutex) {
         return impl_->connections.empty();
       });
     };
-    // gRPC's C++ client does not read a connection while it is idle, so it answers no PING.
-    const auto for_answers = std::min(patience, std::chrono::milliseconds(250));
+    const auto for_answers = std::min(patience, kNoticeTime);
     ask_all(&H2Connection::Drain, for_answers);
     ask_all(&H2Connection::FinishDrain, patience - for_answers);
   }
@@ -256,9 +306,7 @@ void Server::Drain(std::chrono::milliseconds patience) {
 
 void Server::SetKeepAlive(bool enabled) {
   impl_->http.SetKeepAlive(enabled);
-  if (enabled) return;
-  for (const auto& connection : impl_->Connections())
-    connection->context()->loop.Post([connection] { connection->GoAway(); });
+  if (!enabled) impl_->PostToAll(&H2Connection::GoAway);
 }
 
 void Server::SetShedding(bool enabled) {

@@ -76,6 +76,11 @@ class Server {
   // For Listener::Start. Call on the connection's loop.
   void Accept(std::shared_ptr<net::Connection> connection);
 
+  // Asks the clients to make their next calls elsewhere.
+  void BeginDrain();
+  // Returns when no call can begin any more and the running ones have ended, or at the deadline.
+  // Endless calls stay open. REQUIRES: BeginDrain(); not called on a loop of the connections.
+  void AwaitCalls(std::chrono::steady_clock::time_point deadline);
   // Sends GOAWAY on all connections, lets calls in flight finish within `patience`, then closes
   // everything. Blocks. REQUIRES: not called on a loop of the connections.
   void Drain(std::chrono::milliseconds patience);

@@ -28,7 +28,7 @@ Status CheckCall(const Context& context, const rpc::Call& call, Served served, T
     return errors::InvalidClientVersion();
   }
   const bool leaderless = type == Type::kStream ? LeaderWatch::RefusesStreams(context)
-                                                : context.node->leader() == MemberId{};
+                                                : context.node->is_leaderless();
   if (leaderless && call.metadata("hasleader") == "true") return errors::NoLeader();
   return {};
 }

@@ -73,7 +73,6 @@ TEST(DriverTest, AProposalThatTheLeaderAcceptedIsNotReportedLost) {
   EXPECT_TRUE((*slow)->ok());
 }
 
-// During a leadership transfer, the leader silently drops proposals.
 TEST(DriverTest, AProposalLostInATransferIsAnsweredByTheNextLeader) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
@@ -87,6 +86,8 @@ TEST(DriverTest, AProposalLostInATransferIsAnsweredByTheNextLeader) {
   const Members::Answer dropped = cluster.Propose(third, "dropped");
   cluster.Settle(3);
   cluster.at(next).wal_held = false;
+  for (int i = 0; i < 60 && cluster.driver(leader).leader() == MemberId{leader}; ++i) cluster.Round();
+  cluster.Cut(leader);  // before it can pass the proposal on
   cluster.Pass(milliseconds(400));
   EXPECT_EQ(cluster.driver(third).leader(), MemberId{next});
   ASSERT_TRUE(dropped->has_value() && !(*dropped)->ok());

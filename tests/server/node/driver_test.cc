@@ -459,7 +459,7 @@ TEST(DriverTest, AStoppingLeaderHandsOverFirstAndAnswersEverybody) {
   bool stopped = false;
   members.driver(leader).Stop([&] { stopped = true; });
   const auto parked = members.Propose(leader, "late");
-  members.Settle(60);
+  members.Pass(3 * server::node::Options().heartbeat_interval);
   EXPECT_TRUE(stopped);
   EXPECT_NE(members.driver(Other(leader)).leader(), MemberId{leader});
   EXPECT_NE(members.driver(Other(leader)).leader(), MemberId{});
@@ -467,6 +467,31 @@ TEST(DriverTest, AStoppingLeaderHandsOverFirstAndAnswersEverybody) {
   const auto after = members.Propose(leader, "too late");
   ASSERT_TRUE(after->has_value());
   EXPECT_EQ((*after)->error(), errors::Stopped());
+}
+
+TEST(DriverTest, AStoppingLeaderLosesNoProposalOfAnyMember) {
+  Members members(3);
+  const std::uint64_t leader = members.Elect();
+  bool stopped = false;
+  members.driver(leader).Stop([&] { stopped = true; });
+  std::vector<Members::Answer> answers;
+  int rounds_without_leader = 0;
+  for (int round = 0; round < 30; ++round) {
+    for (const std::uint64_t id : {leader, Other(leader), Third(leader)}) {
+      answers.push_back(members.Propose(id, "w"));
+      if (members.driver(id).leader() == MemberId{}) ++rounds_without_leader;
+      EXPECT_FALSE(members.driver(id).is_leaderless());
+    }
+    members.Round();
+  }
+  members.Settle(60);
+  members.Pass(3 * server::node::Options().heartbeat_interval);
+  EXPECT_TRUE(stopped);
+  EXPECT_GT(rounds_without_leader, 0);
+  for (const Members::Answer& answer : answers) {
+    ASSERT_TRUE(answer->has_value());
+    EXPECT_TRUE((*answer)->ok()) << (*answer)->error().message;
+  }
 }
 
 // Posts itself again in every turn, as a long read does.
