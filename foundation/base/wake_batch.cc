@@ -23,8 +23,20 @@ WakeBatch::~WakeBatch() {
 
 void WakeBatch::Flush() {
   waking_.swap(sleepers_);
-  for (const auto& sleeper : waking_) sleeper->WakeAfterBatch();
+  Wakeable* helped = nullptr;
+  for (const auto& sleeper : waking_) {
+    if (!busy_ && helped == nullptr && sleeper->HasLittleWork()) {
+      helped = sleeper.get();
+    } else {
+      sleeper->Wake();
+    }
+  }
+  if (helped != nullptr) helped->WorkHere();
   waking_.clear();
+}
+
+void WakeBatch::SetBusy(bool busy) {
+  if (open_batch != nullptr) open_batch->busy_ = busy;
 }
 
 void WakeBatch::WakeLater(const std::shared_ptr<Wakeable>& sleeper) {

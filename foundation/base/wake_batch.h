@@ -22,9 +22,10 @@ class Wakeable {
  public:
   virtual ~Wakeable() = default;
   virtual void Wake() = 0;
-  // Called instead of Wake at the end of a batch. The producer then holds no lock and is in no
-  // callback, so it can do a little of the consumer's work itself.
-  virtual void WakeAfterBatch() { Wake(); }
+  // At the end of a batch the producer holds no lock and is in no callback. So it may do the work
+  // of one consumer itself, instead of waking it, if that work is little.
+  virtual bool HasLittleWork() { return false; }
+  virtual void WorkHere() { Wake(); }
 };
 
 class WakeBatch {
@@ -38,10 +39,13 @@ class WakeBatch {
   void Flush();
 
   static void WakeLater(const std::shared_ptr<Wakeable>& sleeper);
+  // Whether this thread has more work of its own. If so, Flush only wakes.
+  static void SetBusy(bool busy);
 
  private:
   const bool outermost_;
   const std::function<void()> on_first_;
+  bool busy_ = false;
   std::vector<std::shared_ptr<Wakeable>> sleepers_;
   std::vector<std::shared_ptr<Wakeable>> waking_;
 };

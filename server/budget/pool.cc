@@ -127,6 +127,14 @@ ReservationPtr Pool::Shrink(const ReservationPtr& memory, std::size_t bytes,
   return Take(grant->client_, bytes, /*charged=*/false, shared_id);
 }
 
+std::shared_ptr<const void> Pool::Demand(Client client) {
+  const MutexLock lock(mutex_);
+  return {this, [self = shared_from_this(), demand = demands_.insert(client.connection)](Pool*) {
+            const MutexLock ending(self->mutex_);
+            self->demands_.erase(demand);
+          }};
+}
+
 ReservationPtr Pool::Charge(Client client, std::size_t bytes) {
   const MutexLock lock(mutex_);
   return Take(client, bytes, /*charged=*/true);
@@ -223,6 +231,7 @@ bool Pool::IsWanted(const Grant& grant, std::optional<std::uint64_t> ignored) co
   const Client owner = grant.client_;
   if (exhausted_) return true;
   if (grant.charged_) return Crowds(owner.flow);
+  if (demands_.size() > (ignored ? demands_.count(*ignored) : 0)) return true;
   const Account& account = accounts_.at(owner.flow);
   if (grant.oversized()) return usage_.waiting > (ignored ? account.waiters.count(*ignored) : 0);
   // A connection that holds more waits because of its own share.

@@ -25,6 +25,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 
@@ -64,6 +65,9 @@ class Pool : public std::enable_shared_from_this<Pool> {
   // waits. If `bytes` is more, it returns the same reservation.
   ReservationPtr Shrink(const ReservationPtr& memory, std::size_t bytes,
                         std::optional<SharedId> shared_id);
+
+  // For a client that cannot wait in the queue: while the result exists, reservations are wanted.
+  std::shared_ptr<const void> Demand(Client client);
 
   // Counts bytes that are already allocated, so it cannot wait or fail. The caller bounds them by
   // accepting no more work from those who crowd the pool.
@@ -142,6 +146,7 @@ class Pool : public std::enable_shared_from_this<Pool> {
   Usage usage_ QUORATE_GUARDED_BY(mutex_);
   std::unordered_map<Flow, Account> accounts_ QUORATE_GUARDED_BY(mutex_);  // that hold or wait
   std::unordered_map<SharedId, Shared> shared_ QUORATE_GUARDED_BY(mutex_);
+  std::multiset<std::uint64_t> demands_ QUORATE_GUARDED_BY(mutex_);  // their connections
   Order order_ QUORATE_GUARDED_BY(mutex_);
   std::uint64_t virtual_time_ QUORATE_GUARDED_BY(mutex_) = 0;
   std::size_t waiting_after_drop_ QUORATE_GUARDED_BY(mutex_) = 0;

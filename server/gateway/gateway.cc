@@ -97,7 +97,8 @@ class Gateway {
         method.endless || is_websocket || received.route->type->client_streaming();
     if (is_endless && !options_.endless->Add(received.exchange)) return received.exchange->Abort();
     // Lease renewals in a body of known length end by themselves.
-    const bool is_whole = !is_websocket && received.exchange->request().headers.Has("content-length");
+    const bool is_whole =
+        !is_websocket && received.exchange->request().headers.Has("content-length");
     if (method.endless || (is_endless && !is_whole)) received.exchange->MarkEndless();
     const std::size_t bytes_max = options_.message_bytes_max;
     const std::size_t json_bytes_max = bytes_max * kJsonBytesPerByte;

@@ -14,6 +14,15 @@
 namespace quorate::server::gateway {
 namespace {
 
+// The task of RunInOrder has had its place in the loop's queue, so what it sends is not posted
+// again.
+thread_local bool runs_in_order = false;
+
+void PostInOrder(net::EventLoop& loop, net::Task task) {
+  if (runs_in_order) return task();
+  loop.Post(std::move(task));
+}
+
 class HttpStream final : public HttpCall {
  public:
   HttpStream(CallStart start, const StreamLimits& limits)
@@ -97,6 +106,14 @@ class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
   // The message, and its line of JSON.
   std::size_t memory_factor() const override { return 3; }
   void Finish(Status status) override { call_->Finish(std::move(status)); }
+  const void* send_queue() const override { return &loop(); }
+  void RunInOrder(const net::Task& task) override {
+    loop().Post([task] {
+      runs_in_order = true;
+      task();
+      runs_in_order = false;
+    });
+  }
   std::size_t buffered_bytes() const override { return call_->buffered_bytes(); }
   void PauseMessages() override { call_->Pause(); }
   void ResumeMessages() override { call_->Resume(); }
@@ -182,7 +199,7 @@ void HttpStream::Resume() {
 void HttpStream::Send(std::shared_ptr<ByteSource> message) {
   if (cancelled()) return;
   waiting_ += message->size();
-  loop().Post([self = Self(), message = std::move(message)] {
+  PostInOrder(loop(), [self = Self(), message = std::move(message)] {
     if (!self->open() || self->end_) return;
     self->messages_.push_back(message);
     self->held().HoldUntil(++self->queued_messages_);
@@ -191,7 +208,7 @@ void HttpStream::Send(std::shared_ptr<ByteSource> message) {
 }
 
 void HttpStream::Hold(const budget::ReservationPtr& memory) {
-  loop().Post([self = Self(), this, memory] {
+  PostInOrder(loop(), [self = Self(), this, memory] {
     if (open()) held().Add(memory);
   });
 }

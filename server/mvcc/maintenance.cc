@@ -117,6 +117,7 @@ bool Store::RenewCount(std::int64_t lag_max) {
 void Store::NoteWritten(const Written& change, std::string_view record) {
   digests_.Add(change.id, change.deleted, record);
   count_.totals.Add(change.id, change.deleted, change.previous);
+  ++counts_.written;
   ++since_checkpoint_.rows;
   since_checkpoint_.bytes += record.size();
 }

@@ -26,8 +26,12 @@ RecordCache::RecordCache(std::size_t bytes_max) : bytes_max_(bytes_max) {
   entries_.reserve(bytes_max / kChargeMin + 1);  // rehashing a large table would stall the loop
 }
 
+bool RecordCache::Fits(std::size_t record_bytes) const {
+  return record_bytes <= std::min(bytes_max_ / 64, kCachedRecordBytesMax);
+}
+
 bool RecordCache::Admits(RevisionId id, std::size_t record_bytes) const {
-  return record_bytes <= std::min(bytes_max_ / 64, kCachedRecordBytesMax) && !Contains(id);
+  return Fits(record_bytes) && !Contains(id);
 }
 
 CachedRecord RecordCache::Pack(std::string_view record, std::string& scratch) {

@@ -42,6 +42,7 @@ class RecordCache {
   // A newer record of the same key, or its deletion, has replaced this one.
   void NoteReplaced(RevisionId id);
 
+  bool Fits(std::size_t record_bytes) const;
   bool Contains(RevisionId id) const { return entries_.contains(id); }
   // The results are valid until the next call of Add, NoteReplaced or Find.
   std::optional<std::string_view> Find(RevisionId id);

@@ -126,6 +126,12 @@ std::optional<KeyState> Store::StateOf(std::string_view key, Revision at) const 
   return index_->StateAt(cursor.entry(), RevisionId::EndOf(at));
 }
 
+std::optional<KeyState> Store::FindUncached(std::string_view key) const {
+  const auto id = index_->Find(key, revision_);
+  if (!id || cache_.Contains(*id) || FindPending(*id)) return std::nullopt;
+  return StateOf(key, revision_);
+}
+
 Result<Record> Store::DecodeStored(std::string_view bytes) const {
   Record record;
   if (Decode(bytes, &record)) return record;

@@ -120,6 +120,12 @@ class Store {
 
   // KeyValue bytes of the key's record at `at` (0: the present); nullopt when it does not exist.
   Result<std::optional<std::string>> Get(std::string_view key, Revision at);
+  // KeyValue bytes of a change, if that needs no disk. They are valid until the next change or
+  // read.
+  std::optional<std::string_view> FindInMemory(RevisionId id);
+  // The key's current state, if it exists and its record is neither cached nor uncommitted.
+  std::optional<KeyState> FindUncached(std::string_view key) const;
+  bool CanCache(std::size_t record_bytes) const { return cache_.Fits(record_bytes); }
   // Errors: kDataLoss, which the backend records, when the bytes are not a KeyValue.
   Result<Record> DecodeStored(std::string_view bytes) const;
   // The index's facts on the key's latest record; nullopt when the key does not exist.
@@ -220,7 +226,6 @@ class Store {
   // These return the KeyValue bytes of a change, valid until the next change or read. Only the
   // first may wait for the disk.
   Result<std::string_view> View(RevisionId id);
-  std::optional<std::string_view> FindInMemory(RevisionId id);
   std::optional<std::string_view> FindInBackendMemory(RevisionId id);
   std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -36,6 +37,7 @@ class ApplyQueue {
   bool done() const { return taken_ == entries_.size(); }  // no entry is left
   // The next entry; Take also moves on. REQUIRES: !done().
   const raft::Entry& next() const { return entries_[taken_]; }
+  std::span<const raft::Entry> rest() const { return std::span(entries_).subspan(taken_); }
   const raft::Entry& Take() { return entries_[taken_++]; }
   // How many entries were taken since Begin, and the last one of them. REQUIRES: taken() > 0.
   std::size_t taken() const { return taken_; }

@@ -2,7 +2,8 @@
 //
 // Its three parts do not depend on each other. A transfer of leadership is answered once: when the
 // target leads, or with an error. A stopping leader waits for the next leader, which needs its
-// vote, and then passes on what the followers sent before they heard of it. A removed member stays for a while, to tell the others that the removal is committed.
+// vote, and then passes on what the followers sent before they heard of it. A removed member stays
+// for a while, to tell the others that the removal is committed.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -24,7 +25,7 @@ class Departure {
   using Instant = io::Clock::Instant;
   struct Options {
     std::chrono::nanoseconds transfer_timeout = std::chrono::seconds(7);
-    std::chrono::nanoseconds stay_max = std::chrono::seconds(2);  // stopping, or removed
+    std::chrono::nanoseconds stay_max = std::chrono::seconds(2);           // stopping, or removed
     std::chrono::nanoseconds relay_time = std::chrono::milliseconds(100);  // a round trip or more
   };
 
@@ -68,7 +69,7 @@ class Departure {
   MemberId next_leader_;             // chosen by a stopping leader; 0: none
   Instant stop_deadline_;            // until then a stopping member waits for the next leader
   std::optional<Instant> relays_until_;
-  std::optional<Instant> ends_at_;   // set: this member was removed, and its process exits then
+  std::optional<Instant> ends_at_;  // set: this member was removed, and its process exits then
 };
 
 }  // namespace quorate::server::node

@@ -19,6 +19,9 @@ namespace {
 // One turn takes at most so many Effects from the core, so that it soon looks at its inbox again.
 constexpr int kPassesMax = 4;
 
+// With more requests than this under way, the loop leaves all sending to the network threads.
+constexpr std::size_t kWaitingWhenIdleMax = 2;
+
 // Proposals wait for the end of a write at most so long: the disk may hang, and the other members
 // can write without it.
 constexpr auto kWriteAwaitedMax = std::chrono::milliseconds(100);
@@ -221,6 +224,7 @@ bool Driver::Turn(std::chrono::nanoseconds patience) {
   if (failed_) return false;
   FinishTurn();
   ExpectWritten();
+  WakeBatch::SetBusy(proposer_.waiting() + gate_.size() > kWaitingWhenIdleMax || Busy());
   return !failed_ && !stopped_;
 }
 

@@ -146,7 +146,8 @@ class Driver final : public Node {
   // tests.
   void Campaign();
   // Hands leadership over if this member leads, to the voter that has been connected the longest,
-  // and passes the followers' last proposals on to it. Then answers all clients that still wait, and stops. `done` is called on the loop.
+  // and passes the followers' last proposals on to it. Then answers all clients that still wait,
+  // and stops. `done` is called on the loop.
   void Stop(std::function<void()> done);
 
  private:

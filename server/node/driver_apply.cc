@@ -13,11 +13,6 @@
 #include "server/wire/raftpb.h"
 
 namespace quorate::server::node {
-namespace {
-
-constexpr std::size_t kEntriesBetweenLooksAtTheClock = 16;
-
-}  // namespace
 
 void Driver::Write(raft::Effects& effects) {
   if (effects.hard_state) writes_.KeepHardState(*effects.hard_state);
@@ -72,8 +67,7 @@ void Driver::ApplySome() {
   do {
     ApplyOne(applying_.Take());
     QUORATE_CRASH_SITE("node.after_apply_one");
-    if (QUORATE_SITE("node.apply_one")) break;
-    if (applying_.taken() % kEntriesBetweenLooksAtTheClock == 0 && clock_.Now() >= until) break;
+    if (QUORATE_SITE("node.apply_one") || clock_.Now() >= until) break;
   } while (!failed_ && !applying_.done() && MayApply(applying_.next()));
   if (failed_) return;
   const Instant applied = clock_.Now();
@@ -93,7 +87,8 @@ void Driver::ApplySome() {
 // that the change is committed. So the commit index that covers the change is made durable before
 // the change is applied.
 bool Driver::MayApply(const raft::Entry& entry) {
-  if (entry.type == raft::EntryType::kNormal) return state_machine_.Prepare(entry);
+  if (entry.type == raft::EntryType::kNormal)
+    return state_machine_.Prefetch(applying_.rest()) && state_machine_.Prepare(entry);
   if (writes_.IsCommitDurable(entry.index)) return true;
   if (!writes_.AwaitCommit(entry.index)) return false;
   // The core gave out this commit index before the entry, so the log writer has it with this write.

@@ -28,7 +28,7 @@ namespace quorate::server::node {
 // The state of raft that the API and /quorate/status show; a consistent copy.
 struct RaftStatus {
   MemberId self;
-  MemberId leader;  // 0: none known
+  MemberId leader;            // 0: none known
   bool is_leaderless = true;  // see Node
   Term term;
   raft::Role role = raft::Role::kFollower;

@@ -60,11 +60,14 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
+  // Has other threads read what these committed entries will need from the disk. Returns true when
+  // Prepare may follow for the first one.
+  virtual bool Prefetch(std::span<const raft::Entry> /*next*/) { return true; }
   // Does a bounded part of the work that the next kNormal entry needs, such as the compares of a
   // transaction. Returns true when Apply may follow; otherwise the driver asks again in its next
   // turn. Applying an entry that is not prepared has the same result, but may take long.
   virtual bool Prepare(const raft::Entry& /*entry*/) { return true; }
-  // True if the last Prepare waits for another thread, which will cause a turn.
+  // True if the last Prefetch or Prepare waits for another thread, which will cause a turn.
   virtual bool PrepareWaits() const { return false; }
   // True while Prepare has done a part of an entry. Linearizable reads wait, because leases already
   // show that part.

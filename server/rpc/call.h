@@ -115,6 +115,12 @@ class Stream : public Call {
   virtual std::size_t memory_factor() const { return 1; }
   virtual void Finish(Status status) = 0;
 
+  // Identifies the queue through which other threads reach this stream; null: there is none. A task
+  // runs on loop(), and what it sends to any stream of the same queue takes the task's place in
+  // that stream's order. That works even after this stream has ended. Any thread.
+  virtual const void* send_queue() const { return nullptr; }
+  virtual void RunInOrder(const net::Task& task) { task(); }
+
   // The bytes that Send was given and the socket has not taken yet. A sender should stop at a limit
   // of its own and continue in OnDrained. Any thread.
   virtual std::size_t buffered_bytes() const = 0;

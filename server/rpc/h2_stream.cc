@@ -35,8 +35,8 @@ void H2Stream::DispatchGrpc() {
   }
   if (headers_.method() != "POST") {
     answer_.http_status = "405";
-    FailNow(Code::kInternal, "http2Server.operateHeaders parsed a :method field: " +
-                                 std::string(headers_.method()) + " which should be POST");
+    FailNow(Code::kInternal, "Received a HEADERS frame with :method \"" +
+                                 std::string(headers_.method()) + "\" which should be POST");
     return;
   }
   if (!TakeEncoding()) return;

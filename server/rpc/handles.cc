@@ -105,6 +105,8 @@ class StreamHandle final : public CallHandle<Stream> {
                   static_cast<int>(status.error().code));
     }
   }
+  const void* send_queue() const override { return &stream_->context(); }
+  void RunInOrder(const net::Task& task) override { stream_->DoRun(task); }
   std::size_t buffered_bytes() const override { return stream_->buffered_bytes(); }
   void PauseMessages() override { stream_->Do(Action::Kind::kPause); }
   void ResumeMessages() override { stream_->Do(Action::Kind::kResume); }

@@ -18,14 +18,13 @@ void LoopContext::Wake() {
   loop.Post([self = shared_from_this()] { self->OnWake(); });
 }
 
-void LoopContext::WakeAfterBatch() {
-  if (!HasLittleToSend()) return Wake();
+void LoopContext::WorkHere() {
   loop.RunOrPost([self = shared_from_this()] { self->OnWake(); });
 }
 
 // The producer is usually the Raft loop, which must not be held up. Sending this much takes it
 // about a tenth of a millisecond.
-bool LoopContext::HasLittleToSend() {
+bool LoopContext::HasLittleWork() {
   constexpr std::size_t kActionsMax = 4;
   constexpr std::size_t kBytesMax = std::size_t{32} << 10U;
   const MutexLock lock(mutex_);

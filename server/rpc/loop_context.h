@@ -2,7 +2,7 @@
 //
 // Answers from other threads are queued in an inbox. Only the first answer in an empty inbox wakes
 // the loop; when the loop has handled them all, each connection concerned writes once. A few
-// small answers for an idle loop are sent by the thread that produced them, without waking it.
+// small answers for an idle loop may be sent by the thread that produced them (wake_batch.h).
 //
 // Ownership: shared by the server and by every call of the loop.
 // Thread: Push from any; the rest on the loop.
@@ -51,7 +51,8 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
 
   void Push(Action action);
   void Wake() override;
-  void WakeAfterBatch() override;
+  bool HasLittleWork() override;
+  void WorkHere() override;
   // Handles the inbox now, so that the next actions of the loop's own thread come after the queued
   // ones.
   void DrainInbox();
@@ -68,7 +69,6 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   std::atomic<bool> shedding{false};  // see Server::SetShedding; any thread
 
  private:
-  bool HasLittleToSend();
   void OnWake();
   void PumpDirty();
   void ArmDeadlines();

@@ -21,7 +21,10 @@ bool RequestHeaders::Add(std::string_view name, std::string_view value) {
     return true;
   }
   if (name == "te") return true;
-  if (name == "content-type") is_grpc_ = value.starts_with("application/grpc");
+  if (name == "content-type") {
+    is_grpc_ = value == "application/grpc" || value.starts_with("application/grpc+") ||
+               value.starts_with("application/grpc;");
+  }
   const Part name_part = Append(name);
   entries_.push_back({name_part, Append(value)});
   return true;

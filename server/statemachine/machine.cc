@@ -21,12 +21,6 @@ constexpr auto kRevokeRetry = std::chrono::seconds(3);
 constexpr auto kIdlePoll = std::chrono::milliseconds(20);
 // History rows that one round reads for watchers that catch up.
 constexpr std::size_t kCatchUpRows = 1000;
-// A batch of --compaction-batch-limit rows and its pause are divided into this many steps, so that
-// a request waits for a part of a batch only.
-constexpr int kStepsPerBatch = 4;
-// A step also ends after this much.
-constexpr std::size_t kCompactionStepBytes = std::size_t{512} << 10;
-constexpr auto kCompactionStepTime = std::chrono::microseconds(500);
 // Keys that one turn writes of an index checkpoint: a fraction of a millisecond.
 constexpr std::size_t kCheckpointKeys = 2000;
 // How often the machine checks whether to give space back to the disk.
@@ -86,6 +80,9 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
                              std::move(restored));
   hub_ = std::make_unique<watch::Hub>(*store_, options_.watch_round);
   store_->SetListener(hub_.get());
+  prefetcher_ = std::make_unique<Prefetcher>(
+      *store_, *hub_,
+      mvcc::Readers{options_.reader_pool, mvcc::ReaderPool::kApplyFlow, options_.wake});
   applier_ =
       TRY(apply::Applier::Open({.backend = backend_.get(),
                                 .batch = &batch_,
@@ -162,6 +159,7 @@ void Machine::Install(const raft::Snapshot& snapshot, std::function<void(Status)
       [this, metadata = snapshot.metadata, done = std::move(done)](Result<Incoming> incoming) {
         if (!incoming.ok()) return done(incoming.error());
         applier_->AbandonReads();
+        prefetcher_->Clear();
         hub_->AbandonReads();
         installing_ = true;
         InstallWhenIdle(metadata, std::make_shared<Incoming>(std::move(*incoming)), done);
@@ -279,22 +277,24 @@ Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
 // Does one step of a compaction, if one is due. A write needs several turns, so the pause counts
 // from the end of the step: however slow that was, the write does not wait for a second one.
 Status Machine::Compact(std::vector<node::Outcome>& finished) {
+  compaction_pace_.NoteWritten(store_->counts().written,
+                               store_->finished_compact_revision() < store_->compact_revision());
   if (!applier_->maintenance_due()) return {};
   const auto now = clock_.Now();
-  if (now < next_compaction_step_) return {};
-  const std::size_t rows_max = std::max<std::size_t>(options_.compaction_rows / kStepsPerBatch, 1);
-  const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : rows_max;
-  const auto late = [this, until = now + kCompactionStepTime] { return clock_.Now() >= until; };
+  const std::optional<CompactionPace::Step> step = compaction_pace_.NextStep(now);
+  if (!step) return {};
+  const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : step->rows;
+  const auto late = [this, until = now + step->time] { return clock_.Now() >= until; };
   QUORATE_CRASH_SITE("app.before_compaction_step");
   const std::uint64_t removed_before = store_->counts().compacted;
   std::vector<apply::Outcome> outcomes =
-      TRY(applier_->Maintain(mvcc::StepBudget(rows, kCompactionStepBytes, late)));
-  ReportCompactionStep(now, store_->counts().compacted - removed_before);
+      TRY(applier_->Maintain(mvcc::StepBudget(rows, step->bytes, late)));
+  const std::uint64_t removed = store_->counts().compacted - removed_before;
+  compaction_pace_.NoteRemoved(removed);
+  ReportCompactionStep(now, removed);
   for (apply::Outcome& outcome : outcomes) finished.push_back(std::move(outcome));
   if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
-    const std::chrono::nanoseconds pause = options_.compaction_pause / kStepsPerBatch;
-    next_compaction_step_ = clock_.Now() + pause;
-    services_.After(pause, [] {});
+    services_.After(compaction_pace_.BeginPause(clock_.Now()), [] {});
   }
   return {};
 }

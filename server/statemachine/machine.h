@@ -24,7 +24,9 @@
 #include "server/membership/cluster.h"
 #include "server/mvcc/store.h"
 #include "server/node/state_machine.h"
+#include "server/statemachine/compaction_pace.h"
 #include "server/statemachine/observer.h"
+#include "server/statemachine/prefetcher.h"
 #include "server/storage/backend.h"
 #include "server/watch/hub.h"
 
@@ -98,8 +100,9 @@ class Machine final : public node::StateMachine {
   void SetWaiters(const apply::Waiters* waiters) { waiters_.target = waiters; }
 
   // node::StateMachine
+  bool Prefetch(std::span<const raft::Entry> next) override { return prefetcher_->Step(next); }
   bool Prepare(const raft::Entry& entry) override { return applier_->Prepare(entry); }
-  bool PrepareWaits() const override { return applier_->waits(); }
+  bool PrepareWaits() const override { return prefetcher_->waits() || applier_->waits(); }
   bool InEntry() const override { return applier_->in_large_deletion(); }
   node::Outcome Apply(const raft::Entry& entry) override;
   node::ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) override;
@@ -166,12 +169,13 @@ class Machine final : public node::StateMachine {
   std::unique_ptr<mvcc::Store> store_;
   std::unique_ptr<watch::Hub> hub_;
   std::unique_ptr<apply::Applier> applier_;
+  std::unique_ptr<Prefetcher> prefetcher_;
   const mvcc::Readers watch_readers_{options_.reader_pool, mvcc::ReaderPool::kWatchFlow,
                                      options_.wake};
   io::Clock::Instant large_deletion_began_{};
   std::atomic<bool> installing_{false};
   io::Clock::Instant next_expiry_check_{};
-  io::Clock::Instant next_compaction_step_{};
+  CompactionPace compaction_pace_{options_.compaction_rows, options_.compaction_pause};
   std::optional<io::Clock::Instant> compaction_began_;
   io::Clock::Instant next_space_look_{};
   LogIndex ahead_until_;     // the store's index when a snapshot had gone beyond its message

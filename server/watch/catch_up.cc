@@ -22,13 +22,12 @@ void Hub::AbandonReads() {
   StopFollowing();
   round_.reset();
   round_watchers_.clear();
-  for (const auto& [place, watcher] : reading_) {
-    watcher->in_round = false;
-    watcher->pin = nullptr;
-  }
+  for (const auto& [place, watcher] : reading_) watcher->in_round = false;
+  for (const auto& [id, stream] : streams_) Unpin(id);
 }
 
 void Hub::Reloaded() {
+  groups_.DissolveAll();
   for (const auto& [id, stream] : streams_) {
     for (const auto& [watch_id, watcher] : stream->watchers) {
       if (watcher->lagging) continue;

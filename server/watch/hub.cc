@@ -8,6 +8,7 @@
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/site.h"
 #include "server/mvcc/record.h"
+#include "server/mvcc/row_list.h"
 #include "server/watch/round.h"
 
 namespace quorate::server::watch {
@@ -125,6 +126,7 @@ void Hub::RequestProgress(StreamId stream_id) {
     if (std::ranges::any_of(stream.watchers, lags)) awaiting_progress_.insert(stream_id);
     return;
   }
+  for (const auto& [id, watcher] : stream.watchers) groups_.Leave(*watcher);
   Response response;
   response.watch_id = kNoWatch;
   response.revision = store_.revision();
@@ -148,6 +150,7 @@ void Hub::NotifyProgress(StreamId stream_id) {
   const Revision current = store_.revision();
   for (const auto& [id, watcher] : stream.watchers) {
     if (!watcher->progress_notify) continue;
+    groups_.Leave(*watcher);
     if (watcher->heard) {
       watcher->heard = false;
       continue;
@@ -166,26 +169,73 @@ void Hub::Resume(StreamId stream_id) {
   }
 }
 
+void Hub::Unpin(StreamId stream_id) {
+  for (const auto& [id, watcher] : FindStream(stream_id)->watchers) watcher->pin = nullptr;
+}
+
+void Hub::Separate(StreamId stream_id, std::int64_t watch_id) {
+  groups_.Leave(*FindStream(stream_id)->watchers.at(watch_id));
+}
+
+bool Hub::WantsPrevious(std::string_view key, bool deleted) {
+  matched_.clear();
+  synced_.Match(key, matched_);
+  return std::ranges::any_of(matched_, [deleted](const Watcher* watcher) {
+    return watcher->prev_kv && watcher->Wants(deleted);
+  });
+}
+
 void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
   revision_ = revision;
   in_large_revision_ = false;
   if (synced_.empty()) return;
   touched_.clear();
-  bool unreadable = false;  // some previous value
-  for (const mvcc::Change& change : changes) CollectEvents(change, unreadable);
-  if (unreadable || followed_bytes_ > limits_.read_bytes) StopFollowing();
+  touched_proxies_.clear();
+  bool lacks_previous = false;
+  for (const mvcc::Change& change : changes) CollectEvents(change, lacks_previous);
+  if (lacks_previous || followed_bytes_ > limits_.read_bytes) StopFollowing();
+  DeliverTouched(revision, lacks_previous);
+}
+
+// Groups come last, so that their new members get this revision.
+void Hub::DeliverTouched(Revision revision, bool lacks_previous) {
+  const auto needs_history = [lacks_previous](const Watcher& watcher) {
+    const bool is_incomplete =
+        lacks_previous && std::ranges::count(watcher.events, EventBytes()) > 0;
+    return is_incomplete || QUORATE_SITE("watch.falls_behind");
+  };
   for (Watcher* watcher : touched_) {
-    // The watcher lags although its stream has room; catching up repeats the failed read.
-    const bool forced = (unreadable && watcher->prev_kv) || QUORATE_SITE("watch.falls_behind");
-    if (!forced && Deliver(*watcher, revision)) continue;
-    // The stream is full: the watcher waits for Resume, then reads this revision from the history.
-    watcher->events.clear();
-    watcher->next = revision;
-    FallBehind(*watcher, !forced);
+    if (needs_history(*watcher)) {
+      MissRevision(*watcher, revision, /*held=*/false);
+    } else if (!groups_.Join(*watcher, *FindStream(watcher->stream)->sink, touched_proxies_) &&
+               !Deliver(*watcher, revision)) {
+      MissRevision(*watcher, revision, /*held=*/true);
+    }
+  }
+  for (Watcher* proxy : touched_proxies_) {
+    Group& group = *proxy->group;
+    if (needs_history(*proxy) || !group.fan_out->Offer(revision, proxy->events)) {
+      MissRevision(*proxy, revision, /*held=*/false);
+      continue;
+    }
+    events_sent_ += proxy->events.size() * group.members.size();
+    proxy->events.clear();
   }
 }
 
-void Hub::CollectEvents(const mvcc::Change& change, bool& unreadable) {
+void Hub::MissRevision(Watcher& watcher, Revision revision, bool held) {
+  const auto pin = store_.SharedPin(revision - 1);
+  const auto missing =
+      watcher.group != nullptr ? groups_.Dissolve(*watcher.group) : std::vector{&watcher};
+  for (Watcher* one : missing) {
+    one->events.clear();
+    one->next = revision;
+    one->pin = pin;
+    FallBehind(*one, held);
+  }
+}
+
+void Hub::CollectEvents(const mvcc::Change& change, bool& lacks_previous) {
   const Revision revision = change.id.main;
   matched_.clear();
   synced_.Match(change.key, matched_);
@@ -196,14 +246,13 @@ void Hub::CollectEvents(const mvcc::Change& change, bool& unreadable) {
     if (watcher->next > revision || !watcher->Wants(change.deleted)) continue;
     EventBytes& event = watcher->prev_kv ? with_previous : plain;
     if (event == nullptr) {
-      Result<std::string> previous = std::string();
-      const bool creates = change.previous.main == Revision{};
-      if (watcher->prev_kv && !creates) previous = PreviousOf(change.key, revision);
-      unreadable = unreadable || !previous.ok();
-      if (previous.ok()) event = EncodeEvent(change.deleted, change.record, *previous);
+      const auto previous = watcher->prev_kv ? PreviousOf(change) : std::string_view();
+      lacks_previous = lacks_previous || !previous;
+      if (previous) event = EncodeEvent(change.deleted, change.record, *previous);
     }
     if (!watcher->lagging) {
-      if (watcher->events.empty()) touched_.push_back(watcher);
+      if (watcher->events.empty())
+        (watcher->group != nullptr ? touched_proxies_ : touched_).push_back(watcher);
     } else if (event != nullptr) {
       followed_bytes = std::max(followed_bytes, event->size()) + sizeof(event);
     }
@@ -219,16 +268,16 @@ void Hub::OnLargeChange(Revision revision, std::string_view key, bool deleted) {
   synced_.Match(key, matched_);
   for (Watcher* watcher : matched_) {
     if (watcher->next > revision || !watcher->Wants(deleted)) continue;
-    watcher->next = revision;
-    watcher->pin = store_.SharedPin(revision - 1);
-    FallBehind(*watcher, false);
+    MissRevision(*watcher, revision, /*held=*/false);
   }
 }
 
-Result<std::string> Hub::PreviousOf(std::string_view key, Revision revision) {
-  // When that revision is compacted, the event has no previous value.
-  if (revision <= store_.compact_revision()) return std::string();
-  return TRY(store_.Get(key, revision - 1)).value_or("");
+std::optional<std::string_view> Hub::PreviousOf(const mvcc::Change& change) {
+  if (change.previous.main == Revision{}) return std::string_view();
+  // A transaction may change a key twice. Both events then have the value from before it.
+  if (change.previous.main < change.id.main) return store_.FindInMemory(change.previous);
+  const std::optional<mvcc::KeyState> before = store_.StateOf(change.key, change.id.main - 1);
+  return before ? store_.FindInMemory(mvcc::ListedRow::Of(*before).id) : std::string_view();
 }
 
 bool Hub::Deliver(Watcher& watcher, Revision revision) {
@@ -276,13 +325,15 @@ void Hub::BeginReading(Watcher& watcher) {
 }
 
 void Hub::Hold(Watcher& watcher) {
-  watcher.pin = nullptr;
+  Stream& stream = *FindStream(watcher.stream);
+  if (!stream.sink->IsShortOfMemory()) watcher.pin = nullptr;
   reading_.erase(PlaceOf(watcher));
-  FindStream(watcher.stream)->held.emplace(watcher.id, &watcher);
+  stream.held.emplace(watcher.id, &watcher);
 }
 
 void Hub::Forget(Watcher& watcher) {
   --watchers_;
+  groups_.Leave(watcher);
   if (!watcher.lagging) {
     synced_.Remove(&watcher);
     return;

@@ -15,10 +15,13 @@
 // round that may reach the newest revision therefore also collect the new events, and get them
 // after those of the round. Otherwise they would never be synced under constant writes.
 //
-// The watchers of a large deletion get its events from a round too. As it is not their fault that
-// they lag, a compaction waits for them, until they are synced or held.
+// A round also serves the watchers of a large deletion, those that need a previous value from the
+// disk, and those of a FanOut that is behind. As it is not their fault that they lag, they pin the
+// history: a compaction waits for them, until they are synced or held.
 //
-// An event is encoded once, however many watchers get it.
+// An event is encoded once, however many watchers get it. Many watchers of one range form groups
+// (groups.h). A watcher leaves its group before its sink is offered anything that must follow its
+// events, and joins again with its next event.
 //
 // All responses of a stream go through its Sink in one order: the response "created" comes before
 // the first event, all events of a revision are in one response, and a progress response never
@@ -46,41 +49,12 @@
 #include "server/mvcc/change_listener.h"
 #include "server/mvcc/store.h"
 #include "server/watch/event.h"
+#include "server/watch/groups.h"
 #include "server/watch/matcher.h"
 #include "server/watch/round_limits.h"
+#include "server/watch/sink.h"
 
 namespace quorate::server::watch {
-
-// Response: one WatchResponse for a stream; the api adds the header and may fragment it.
-struct Response {
-  std::int64_t watch_id = 0;
-  Revision revision;  // for the response's header
-  bool created = false;
-  bool canceled = false;
-  Revision compact_revision;  // not 0: canceled because older history has been compacted
-  std::string cancel_reason;
-  bool fragment_allowed = false;
-  // The watcher lags through no fault of its own, or not at all. If the sink refuses these events,
-  // the next compaction may cancel it.
-  bool is_live = false;
-  std::vector<EventBytes> events;
-};
-
-// Sink: the outgoing queue of one stream. It must not call the hub from inside Offer.
-class Sink {
- public:
-  virtual ~Sink() = default;
-  // Takes the response, or returns false and leaves it unchanged when the stream has too much
-  // queued. Control responses (created, canceled, progress) must always be taken.
-  virtual bool Offer(Response& response) = 0;
-  // Whether Offer would take events from the history now.
-  virtual bool HasRoom() const = 0;
-
-  // For reports. A sink inside the server has no client and no queue.
-  virtual std::string_view user() const { return ""; }
-  virtual std::string_view client() const { return ""; }
-  virtual std::size_t EstimateQueuedEvents() const { return 0; }
-};
 
 using StreamId = std::uint64_t;
 
@@ -130,6 +104,13 @@ class Hub final : public mvcc::ChangeListener {
   void NotifyProgress(StreamId stream);
   // The stream's queue has drained: watchers that were held because it was full go on.
   void Resume(StreamId stream);
+  // Compactions no longer wait for the stream's watchers; see Sink::IsShortOfMemory.
+  void Unpin(StreamId stream);
+  // The watcher leaves its group, so that its own sink decides about its next events.
+  void Separate(StreamId stream, std::int64_t watch_id);
+
+  // Whether such a change would now need the key's previous value.
+  bool WantsPrevious(std::string_view key, bool deleted);
 
   void OnChanges(Revision revision, std::span<const mvcc::Change> changes) override;
   void OnLargeChange(Revision revision, std::string_view key, bool deleted) override;
@@ -183,6 +164,9 @@ class Hub final : public mvcc::ChangeListener {
   std::string WhyRefused(const Stream& stream, const CreateRequest& request) const;
   std::int64_t DrawId(Stream& stream) const;
   void FallBehind(Watcher& watcher, bool held);
+  // The watcher, or the group of which it is the proxy, will read this revision from the history.
+  void MissRevision(Watcher& watcher, Revision revision, bool held);
+  void DeliverTouched(Revision revision, bool lacks_previous);
   void BeginLagging(Watcher& watcher, bool held);
   void StopLagging(Watcher& watcher);
   void BeginReading(Watcher& watcher);
@@ -191,7 +175,8 @@ class Hub final : public mvcc::ChangeListener {
   bool Deliver(Watcher& watcher, Revision revision);
   void CancelCompacted(Watcher& watcher, Revision compact_revision, std::string_view reason = {});
   void Forget(Watcher& watcher);
-  Result<std::string> PreviousOf(std::string_view key, Revision revision);
+  // nullopt: it is not in memory.
+  std::optional<std::string_view> PreviousOf(const mvcc::Change& change);
   bool Synced(const Stream& stream) const;
   void RetryProgressRequests();
   static Place PlaceOf(const Watcher& watcher) { return {watcher.next, watcher.lagging_since}; }
@@ -199,7 +184,7 @@ class Hub final : public mvcc::ChangeListener {
   Revision NextRoundFrom();
   void BeginRound(std::size_t rows_max, const mvcc::ReadBudget& budget);
   void ChooseWatchers(Revision from, Revision end);
-  void CollectEvents(const mvcc::Change& change, bool& unreadable);
+  void CollectEvents(const mvcc::Change& change, bool& lacks_previous);
   void StopFollowing();
   void FinishRound();
   void Advance(Watcher& watcher, Revision upto);
@@ -212,6 +197,7 @@ class Hub final : public mvcc::ChangeListener {
   std::unordered_map<StreamId, std::unique_ptr<Stream>> streams_;
   std::set<StreamId> awaiting_progress_;
   Matcher synced_;
+  Groups groups_{synced_};
   std::map<Place, Watcher*> reading_;  // the lagging ones that are not held
   std::size_t lagging_ = 0;            // those in reading_ and the held ones
   std::uint64_t last_lagging_ = 0;     // the last number given out as lagging_since
@@ -219,6 +205,7 @@ class Hub final : public mvcc::ChangeListener {
   Revision sweep_last_;                // where the present sweep ends
   std::vector<Watcher*> matched_;      // scratch
   std::vector<Watcher*> touched_;      // scratch
+  std::vector<Watcher*> touched_proxies_;  // scratch
   std::size_t watchers_ = 0;
   std::uint64_t events_sent_ = 0;
   // The store's revision at the last round, or when the first watcher fell behind.

@@ -23,6 +23,8 @@
 
 namespace quorate::server::watch {
 
+struct Group;
+
 // Watcher: one watch of one stream.
 struct Watcher {
   std::uint64_t stream = 0;
@@ -39,9 +41,10 @@ struct Watcher {
   bool heard = false;    // got an event since the last progress notice
   bool lagging = false;  // gets its events from the history, not as they are applied
   bool in_round = false;
-  std::shared_ptr<mvcc::ReadPin> pin;  // keeps the history from `next` on, after a large deletion
+  std::shared_ptr<mvcc::ReadPin> pin;  // keeps the history from `next` on; see hub.h
+  Group* group = nullptr;              // of which it is a member or the proxy
   std::uint64_t lagging_since = 0;     // a number that rises: smaller means lagging for longer
-  std::size_t slot = 0;  // its position among the matcher's watchers of the same key or range
+  std::size_t slot = 0;  // among the matcher's watchers of the same key or range, or in its group
   std::vector<EventBytes> events;  // found but not sent yet, while a revision or a round is matched
 
   bool Wants(bool deleted) const { return deleted ? !no_delete : !no_put; }

@@ -27,8 +27,8 @@ Status CheckCall(const Context& context, const rpc::Call& call, Served served, T
   if (!context.usage->versions.Count(version.empty() ? "unknown" : version, type)) {
     return errors::InvalidClientVersion();
   }
-  const bool leaderless = type == Type::kStream ? LeaderWatch::RefusesStreams(context)
-                                                : context.node->is_leaderless();
+  const bool leaderless =
+      type == Type::kStream ? LeaderWatch::RefusesStreams(context) : context.node->is_leaderless();
   if (leaderless && call.metadata("hasleader") == "true") return errors::NoLeader();
   return {};
 }

@@ -9,7 +9,10 @@ namespace quorate::server::api {
 void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, End end) {
   if (stream->metadata("hasleader") != "true") return;
   MutexLock lock(mutex_);
-  std::erase_if(streams_, [](const Watched& watched) { return watched.stream.expired(); });
+  if (streams_.size() >= prune_at_) {
+    std::erase_if(streams_, [](const Watched& watched) { return watched.stream.expired(); });
+    prune_at_ = 2 * streams_.size();
+  }
   streams_.push_back({stream, std::move(end)});
 }
 

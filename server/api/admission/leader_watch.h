@@ -47,6 +47,7 @@ class LeaderWatch {
   const Context& context_;
   Mutex mutex_;
   std::vector<Watched> streams_ QUORATE_GUARDED_BY(mutex_);
+  std::size_t prune_at_ QUORATE_GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace quorate::server::api

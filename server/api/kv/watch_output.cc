@@ -15,15 +15,19 @@ constexpr std::size_t kSlackRevisions = 128 + 1;
 constexpr std::size_t kMessageOverheadBytes = 256;  // of a message that shares its events
 // The watcher that has waited for memory may have been cancelled since.
 constexpr auto kUnusedGrantTimeout = std::chrono::seconds(1);
+// A shortage lasts long enough for paused streams to be reset, unless this one is paused too.
+constexpr auto kShortageCheckInterval = std::chrono::seconds(1);
+constexpr int kShortageChecksMax = 15;
+constexpr int kChecksWithoutReadingMax = 4;
 
 }  // namespace
 
-WatchOutput::WatchOutput(const Context& context, rpc::Stream& stream,
-                         std::atomic<bool>& awaits_drain, std::function<void()> resume)
-    : context_(context),
+WatchOutput::WatchOutput(const State& state, rpc::Stream& stream, std::atomic<bool>& awaits_drain,
+                         watch::StreamId id)
+    : context_(state),
       stream_(stream),
       awaits_drain_(awaits_drain),
-      resume_(std::move(resume)),
+      id_(id),
       client_(ClientOf("", stream)) {}
 
 bool WatchOutput::HasRoom() {
@@ -102,6 +106,7 @@ budget::ReservationPtr WatchOutput::ReserveBatch(const EventBatch& batch, std::s
     memory = context_.memory.watch_events->TryReserve(client_, bytes * factor, id);
     // By the time of the grant, the watcher may be a whole round behind.
     if (memory == nullptr) AwaitMemory(std::max(bytes, context_.memory.watch_round_bytes) * factor);
+    if (memory == nullptr && within_slack) NoteShortage();
   }
   last_batch_ = batch.id;
   last_batch_memory_ = memory;
@@ -112,14 +117,57 @@ budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes, bool withi
                                                    std::optional<budget::SharedId> id) {
   budget::ReservationPtr memory = context_.memory.watch_backlog->TryReserve(client_, bytes, id);
   if (memory == nullptr && within_slack) {
-    // A paused watcher is not reset for this memory, so the rest stays free for lists and writes.
+    // Lists and writes reset no paused watcher, so the rest stays free for them.
     budget::Pool& pool = *context_.memory.write_responses;
     const std::size_t quarter = pool.capacity() / 4;
     if (bytes <= 2 * quarter && pool.usage().reserved_bytes + bytes <= 3 * quarter)
       memory = pool.TryReserve(client_, bytes, id);
+    // A connection gets a third of a pool at most.
+    const std::size_t own = stream_.buffered_bytes() * stream_.memory_factor();
+    const bool fits_alone =
+        3 * own + bytes <= context_.memory.watch_backlog->capacity() + 3 * quarter;
+    if (memory == nullptr && fits_alone) NoteShortage();
   }
   if (memory == nullptr) AwaitDrain(kSmallBytes);
   return memory;
+}
+
+void WatchOutput::NoteShortage() {
+  if (!shortage_) {
+    const bool is_paused =
+        sent_at_last_check_ == sent_bytes() && stream_.buffered_bytes() >= kSmallBytes;
+    if (is_paused) return;
+    shortage_ = Shortage{};
+    CheckShortageLater();
+  }
+  shortage_->is_refused = true;
+}
+
+void WatchOutput::CheckShortageLater() {
+  sent_at_last_check_ = sent_bytes();
+  context_.environment->After(kShortageCheckInterval, [weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->CheckShortage();
+  });
+}
+
+void WatchOutput::CheckShortage() {
+  if (!shortage_) return;
+  Shortage& shortage = *shortage_;
+  const bool reads = sent_at_last_check_ != sent_bytes() || stream_.buffered_bytes() < kSmallBytes;
+  shortage.checks_without_reading = reads ? 0 : shortage.checks_without_reading + 1;
+  if (++shortage.checks == kShortageChecksMax ||
+      shortage.checks_without_reading == kChecksWithoutReadingMax) {
+    shortage_.reset();
+    return context_.hub->Unpin(id_);
+  }
+  if (!std::exchange(shortage.is_refused, false)) {
+    shortage.demands.clear();
+  } else if (reads && shortage.demands.empty()) {
+    shortage.demands = {context_.memory.watch_backlog->Demand(client_),
+                        context_.memory.write_responses->Demand(client_)};
+  }
+  CheckShortageLater();
+  Resume();
 }
 
 void WatchOutput::AwaitDrain(std::size_t below_bytes) {
@@ -128,13 +176,13 @@ void WatchOutput::AwaitDrain(std::size_t below_bytes) {
   awaits_drain_.exchange(true);
   if (stream_.buffered_bytes() >= below_bytes) return;
   context_.node->Post([weak = weak_from_this()] {
-    if (const auto self = weak.lock()) self->resume_();
+    if (const auto self = weak.lock()) self->Resume();
   });
 }
 
 void WatchOutput::Drained() {
   if (stream_.buffered_bytes() >= resume_below_bytes_) return AwaitDrain(resume_below_bytes_);
-  resume_();
+  Resume();
 }
 
 void WatchOutput::AwaitMemory(std::size_t bytes) {
@@ -152,7 +200,7 @@ void WatchOutput::AwaitMemory(std::size_t bytes) {
 void WatchOutput::Granted(const budget::ReservationPtr& memory) {
   awaits_memory_ = false;
   granted_ = memory;
-  resume_();
+  Resume();
   context_.environment->After(kUnusedGrantTimeout,
                               [weak = weak_from_this(), unused = std::weak_ptr(memory)] {
                                 const auto self = weak.lock();

@@ -2,31 +2,25 @@
 
 #include <algorithm>
 #include <atomic>
-#include <span>
 #include <utility>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
-#include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
 #include "server/api/admission/gate.h"
 #include "server/api/admission/stream_throttle.h"
 #include "server/api/caller_identity.h"
+#include "server/api/kv/watch_fan_out.h"
 #include "server/api/kv/watch_output.h"
+#include "server/api/kv/watch_response.h"
 
 namespace quorate::server::api {
 namespace {
 
-// Responses of this size and more are split if the watcher allows it. As in etcd, the limit is that
-// of a request plus 512 KiB.
-constexpr std::size_t kFragmentOverhead = 512 * 1024;
 // Up to a tenth of the progress interval is added, so that streams opened together do not fire
 // together.
 constexpr std::uint64_t kJitterParts = 10;
-// Events are added to the load of their client in portions of this size.
-constexpr std::size_t kReportedBytes = std::size_t{16} << 10U;
-// Copying a small response is cheaper than sharing it, unless very many streams get it.
-constexpr std::size_t kAlwaysCopiedBytes = 1024;
+// A small response is copied, unless more streams than this get it.
 constexpr std::size_t kCopiesMax = 16;
 constexpr std::int64_t kNoWatch = -1;  // the id of a watch that was refused
 constexpr std::string_view kFirstKey("\0", 1);
@@ -73,7 +67,7 @@ std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& r
 // WatchStream: one client's stream and its place in the hub.
 //
 // Thread: everything but throttle() and TakeWasFull on the raft+apply loop.
-class WatchStream final : public watch::Sink, public std::enable_shared_from_this<WatchStream> {
+class WatchStream final : public ClientSink, public std::enable_shared_from_this<WatchStream> {
  public:
   WatchStream(const Context& context, std::shared_ptr<rpc::Stream> stream,
               std::shared_ptr<RecentBatches> batches)
@@ -81,8 +75,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   void Open(const State& state) {
     id_ = state.hub->Open(*this);
-    output_ = std::make_shared<WatchOutput>(state, *stream_, was_full_,
-                                            [&state, id = id_] { state.hub->Resume(id); });
+    output_ = std::make_shared<WatchOutput>(state, *stream_, was_full_, id_);
     ScheduleProgress(state);
   }
 
@@ -121,6 +114,18 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   bool HasRoom() const override { return stream_ != nullptr && output_->HasRoom(); }
 
+  bool IsShortOfMemory() const override { return stream_ != nullptr && output_->is_short(); }
+
+  const std::shared_ptr<rpc::Stream>& stream() const override { return stream_; }
+  const void* fan_out_key() const override {
+    const bool keeps_up =
+        stream_ != nullptr && stream_->buffered_bytes() < WatchOutput::kSmallBytes;
+    return keeps_up ? stream_->send_queue() : nullptr;
+  }
+  std::unique_ptr<watch::FanOut> MakeFanOut() override {
+    return std::make_unique<WatchFanOut>(context_, stream_);
+  }
+
   std::string_view user() const override { return ReportedUser(user_, *stream_); }
   std::string_view client() const override { return stream_->remote_address(); }
   std::size_t EstimateQueuedEvents() const override {
@@ -130,17 +135,15 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
 
   bool Offer(watch::Response& response) override {
     if (stream_ == nullptr) return true;
-    std::size_t bytes = 0;
-    for (const auto& event : response.events) bytes += event->size();
+    const std::size_t bytes = SizeOf(response.events);
     if (bytes >= WatchOutput::kSmallBytes ||
         (bytes > kAlwaysCopiedBytes && batches_->CountOffer(response.events) > kCopiesMax)) {
       return OfferShared(response, bytes);
     }
-    std::string out = EncodeHead(response, /*more=*/false);
-    if (bytes > 0 && !output_->AdmitCopy(response, out.size() + bytes)) return false;
-    Count(response.events.size(), out.size() + bytes);
-    out.reserve(out.size() + bytes);
-    for (const auto& event : response.events) out += *event;
+    std::string out =
+        EncodeWatchResponse(context_.Header(response.revision), response, response.events);
+    if (bytes > 0 && !output_->AdmitCopy(response, out.size())) return false;
+    Count(response.events.size(), out.size());
     stream_->Send(std::move(out));
     return true;
   }
@@ -157,7 +160,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
                                       .created = true,
                                       .canceled = true,
                                       .cancel_reason = std::move(reason)};
-        return stream_->Send(EncodeHead(refusal, /*more=*/false));
+        return stream_->Send(EncodeWatchResponse(context_.Header(refusal.revision), refusal));
       }
     }
     state.hub->Create(id_, FromProto(request));
@@ -167,42 +170,16 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     const EventBatchPtr batch = batches_->FindOrAdd(response.events);
     const auto admitted = output_->AdmitBatch(response, *batch, total_bytes);
     if (!admitted) return false;
-    const std::size_t limit = response.fragment_allowed
-                                  ? context_.limits.request_bytes_max + kFragmentOverhead
-                                  : SIZE_MAX;
-    for (std::span<const watch::EventBytes> rest = batch->events; !rest.empty();) {
-      std::size_t count = 0;
-      std::size_t bytes = 0;
-      do {
-        bytes += rest[count++]->size();
-      } while (count < rest.size() && bytes + rest[count]->size() < limit);
-      const auto message =
-          MakeEventMessage(EncodeHead(response, count < rest.size()), batch, rest.first(count));
-      Count(count, message->size());
-      if (admitted->memory != nullptr) stream_->Hold(admitted->memory);
-      stream_->SendPart(message->size(), message);
-      rest = rest.subspan(count);
-    }
+    Count(batch->events.size(),
+          SendSharedEvents(*stream_, context_.limits, context_.Header(response.revision), response,
+                           {batch, batch->events, admitted->memory}));
     return true;
-  }
-
-  // All fields but the events.
-  std::string EncodeHead(const watch::Response& response, bool more) const {
-    std::string out;
-    fields::AppendText(out, 1, context_.Header(response.revision));
-    fields::AppendUnlessZero(out, 2, response.watch_id);
-    fields::AppendFlag(out, 3, response.created);
-    fields::AppendFlag(out, 4, response.canceled);
-    fields::AppendUnlessZero(out, 5, response.compact_revision.value);
-    if (!response.cancel_reason.empty()) fields::AppendText(out, 6, response.cancel_reason);
-    fields::AppendFlag(out, 7, more);
-    return out;
   }
 
   void Count(std::size_t events, std::size_t bytes) {
     sent_events_ += events;
     sent_bytes_ += bytes;
-    if (sent_bytes_ - reported_bytes_ < kReportedBytes) return;
+    if (sent_bytes_ - reported_bytes_ < kReportedEventBytes) return;
     context_.usage->load.Record(net::EventLoop::Now(), {user(), client()},
                                 {.read_bytes = sent_bytes_ - reported_bytes_}, {});
     reported_bytes_ = sent_bytes_;

@@ -33,6 +33,24 @@ TEST(WakeBatchTest, ABatchWakesEachSleeperOnceAtItsEnd) {
   EXPECT_EQ(second->woken, 1);
 }
 
+TEST(WakeBatchTest, AProducerDoesTheWorkOfOneConsumerAtMostAndNoneWhileItIsBusy) {
+  struct Helped final : Sleeper {
+    bool HasLittleWork() override { return true; }
+    void WorkHere() override { ++helped; }
+    int helped = 0;
+  };
+  const auto first = std::make_shared<Helped>();
+  const auto second = std::make_shared<Helped>();
+  for (const bool busy : {false, true}) {
+    const WakeBatch batch;
+    WakeBatch::SetBusy(busy);
+    WakeBatch::WakeLater(first);
+    WakeBatch::WakeLater(second);
+  }
+  EXPECT_EQ(first->helped + second->helped, 1);
+  EXPECT_EQ(first->woken + second->woken, 3);
+}
+
 TEST(WakeBatchTest, AnInnerBatchLeavesItToTheOuter) {
   const auto sleeper = std::make_shared<Sleeper>();
   {

@@ -19,7 +19,21 @@ class SlowWatcher final : public ClientStream {
       : ClientStream("/etcdserverpb.Watch/Watch"), peer_(std::move(address)) {}
   const std::string& remote_address() const override { return peer_; }
   void OnDrained(std::function<void()> drained) override { on_drained = std::move(drained); }
-  void Hold(const budget::ReservationPtr& memory) override { held_.push_back(memory); }
+  void Hold(const budget::ReservationPtr& memory) override {
+    held_.push_back(memory);
+    reservations_.push_back(memory);
+  }
+  // Whether the transport would reset this stream after its stall timeout.
+  bool IsInTheWay() const {
+    return std::ranges::any_of(reservations_, [](const auto& weak) {
+      const budget::ReservationPtr memory = weak.lock();
+      return memory != nullptr && memory->IsWanted(std::nullopt);
+    });
+  }
+  void Reset() {
+    held_.clear();
+    on_cancel();
+  }
   void SendPart(std::size_t /*total*/, const std::shared_ptr<ByteSource>& message) override {
     held_.push_back(message);
     Send(message->ReadAll());
@@ -52,6 +66,7 @@ class SlowWatcher final : public ClientStream {
   const std::string peer_;
   std::map<std::pair<std::int64_t, std::string>, int> versions_;  // by watcher and key
   std::vector<std::shared_ptr<const void>> held_;
+  std::vector<std::weak_ptr<const budget::Reservation>> reservations_;
 };
 
 class ClientMemoryTest : public testing::Test {

@@ -20,6 +20,18 @@ class SlowClientsTest : public ClientMemoryTest {
     etcdserverpb::RangeResponse response;
     return call.reply && response.ParseFromString(*call.reply) ? response.kvs_size() : -1;
   }
+  void PauseWatchersUntilThePoolsAreFull() {
+    for (std::size_t host = 1; host <= 10; ++host) {
+      const std::string key = "a" + std::to_string(host);
+      Watch(key, Address(host, 1));
+      for (int i = 0; i < 30; ++i) Put(key, 100'000);
+    }
+  }
+  void PassSecond() {
+    member_.environment.RunLater();
+    member_.node.Post([] {});
+    member_.node.Run();
+  }
   void FillSmall(int keys) const {
     for (int i = 0; i < keys; ++i) Put("k" + std::to_string(i), 200);
   }
@@ -114,14 +126,38 @@ TEST_F(SlowClientsTest, AWatcherThatNeverReadsQueuesNoMoreRevisionsThanOnEtcd) {
 }
 
 TEST_F(SlowClientsTest, PausedWatchersLeaveMemoryForTheResultsOfWrites) {
-  for (std::size_t host = 1; host <= 10; ++host) {
-    const std::string key = "a" + std::to_string(host);
-    Watch(key, Address(host, 1));
-    for (int i = 0; i < 30; ++i) Put(key, 100'000);
-  }
+  PauseWatchersUntilThePoolsAreFull();
   const budget::Pool& pool = *memory_.write_responses;
   EXPECT_GT(pool.usage().reserved_bytes, pool.capacity() / 2);
   EXPECT_LE(pool.usage().reserved_bytes, pool.capacity() / 4 * 3);
+}
+
+TEST_F(SlowClientsTest, PausedWatchersDoNotMakeAReadingOneMissEvents) {
+  PauseWatchersUntilThePoolsAreFull();
+  const auto paused = watchers_;
+  SlowWatcher& reader = Watch("b", Address(20, 1));
+  for (int i = 0; i < 20; ++i) Put("b", 100'000);
+  Compact();
+  reader.ReadAll();
+  member_.node.Run();
+  PassSecond();
+  for (const auto& watcher : paused) {
+    if (watcher->IsInTheWay()) watcher->Reset();
+  }
+  for (int second = 0; second < 15; ++second) PassSecond();
+  EXPECT_TRUE(member_.context.store->idle()) << "a compaction does not wait for the reader";
+  Put("x", 0);
+  EXPECT_EQ(ReadToEnd(reader), 20);
+  EXPECT_EQ(reader.canceled, 0);
+}
+
+TEST_F(SlowClientsTest, PausedWatchersDelayACompactionBrieflyAndDoNotResetEachOther) {
+  PauseWatchersUntilThePoolsAreFull();
+  for (int second = 0; second < 4; ++second) {
+    PassSecond();
+    for (const auto& watcher : watchers_) EXPECT_FALSE(watcher->IsInTheWay());
+  }
+  EXPECT_TRUE(member_.context.store->idle());
 }
 
 // A shared response stayed charged to the first stream's client until the last one had read it.

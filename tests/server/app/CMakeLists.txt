@@ -2,9 +2,9 @@
 quorate_test_library(test_members SOURCES members.cc USES test_peers etcdclient base net proto http)
 
 quorate_test(app SOURCES auto_compaction_test.cc background_test.cc client_snapshots_test.cc disk_reserve_test.cc etcd_guard_test.cc fair_thread_pool_test.cc force_new_cluster_test.cc formation_test.cc leader_client_test.cc
-    liveness_test.cc machine_test.cc name_lookup_test.cc peer_port_test.cc ports_test.cc received_files_test.cc replay_test.cc revocation_test.cc snapshot_files_test.cc
+    liveness_test.cc machine_test.cc name_lookup_test.cc peer_port_test.cc ports_test.cc prefetcher_test.cc received_files_test.cc replay_test.cc revocation_test.cc snapshot_files_test.cc
     member_budget_test.cc reader_threads_test.cc thread_counts_test.cc
-  USES api app apply base io mvcc net raft rpc sim snapshot storage test_peers wal LABELS unit)
+  USES api app apply base io mvcc net raft rpc sim snapshot storage test_peers wal watch LABELS unit)
 quorate_test(server_process APART SOURCES auth_process_test.cc cluster_process_test.cc command_line_test.cc divergence_process_test.cc downgrade_process_test.cc guards_process_test.cc joining_process_test.cc
     limits_process_test.cc mixed_cluster_test.cc mixed_users_test.cc start_process_test.cc storage_process_test.cc time_travel_process_test.cc
   USES test_members test_peers etcdclient base net storage http LABELS conformance TIMEOUT 120)

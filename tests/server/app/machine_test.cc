@@ -173,6 +173,18 @@ TEST_F(MachineTest, ALargeCompactionPausesAfterEachQuarterOfABatch) {
   EXPECT_EQ(machine_->store().finished_compact_revision(), Revision{1500});
 }
 
+// The clock stands still, so no pause ever ends.
+TEST_F(MachineTest, ACompactionRemovesRowsFasterThanClientsWriteThem) {
+  for (int i = 0; i < 6000; ++i) Put("key");
+  Compact(6000);
+  WorkAll();
+  for (int turn = 0; turn < 10; ++turn) {
+    for (int i = 0; i < 400; ++i) Put("key");
+    WorkAll();
+  }
+  EXPECT_EQ(machine_->store().finished_compact_revision(), Revision{6000});
+}
+
 TEST_F(MachineTest, FewChangesAreNotWorthACheckpoint) {
   PutMany(1000);
   WorkAll();

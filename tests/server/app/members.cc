@@ -82,6 +82,10 @@ void Members::Stop(const std::string& name) {
   processes_.at(name)->Signal(SIGSTOP);
 }
 
+void Members::Continue(const std::string& name) {
+  processes_.at(name)->Signal(SIGCONT);
+}
+
 int Members::Terminate(const std::string& name) {
   processes_.at(name)->Signal(SIGTERM);
   return AwaitEnd(name);

@@ -41,6 +41,7 @@ class Members {
   void StartAll();
 
   void Stop(const std::string& name);      // SIGSTOP
+  void Continue(const std::string& name);  // SIGCONT
   void Kill(const std::string& name);      // SIGKILL
   int Terminate(const std::string& name);  // SIGTERM; the exit code
   int AwaitEnd(const std::string& name);

@@ -60,6 +60,71 @@ TEST(OrderlyStopTest, WritesContinueWithoutAnElectionTimeoutWhenTheLeaderStops) 
   EXPECT_TRUE(writes_continue()) << members.Log(leader);
 }
 
+TEST(OrderlyStopTest, NoWriteFailsOnTheOtherMembersWhenTheLeaderStops) {
+  const Names all = {"a", "b", "c"};
+  Members members(all);
+  members.StartAll();
+  const std::string leader = members.AwaitLeader(all);
+  ASSERT_NE(leader, "");
+  std::atomic<int> written = 0;
+  std::vector<std::jthread> writers;
+  for (std::size_t i = 0; i < 4 * all.size(); ++i) {
+    const std::string& name = all[i % all.size()];
+    if (name == leader) continue;
+    ASSERT_TRUE(members.AwaitHealthy(name));
+    writers.emplace_back([&written, client = members.Connect({name})](const std::stop_token& stop) {
+      etcdserverpb::PutRequest put;
+      put.set_key("k");
+      for (; !stop.stop_requested(); ++written) {
+        const auto response = client->Put(put, {.one_round = true, .require_leader = true});
+        ASSERT_TRUE(response.ok()) << response.error().message;
+      }
+    });
+  }
+  ASSERT_TRUE(WaitFor([&] { return written > 100; }));
+  EXPECT_EQ(members.Terminate(leader), 128 + 15);
+  EXPECT_TRUE(WaitFor([&, goal = written + 100] { return written > goal; }));
+}
+
+// The leader is paused, so a put at a follower runs until the test resumes it.
+class RunningPutTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    for (const std::string& name : all_) members_.Start(name, all_, {"--election-timeout=50000"});
+    const std::string leader = members_.AwaitLeader(all_);
+    ASSERT_NE(leader, "");
+    for (const std::string& name : all_) ASSERT_TRUE(members_.AwaitHealthy(name));
+    leader_ = leader;
+    follower_ = leader == "a" ? "b" : "a";
+    members_.Stop(leader_);
+    put_ = std::async(std::launch::async,
+                      [this] { return Put(*members_.Connect({follower_}), "k", "v"); });
+    ASSERT_TRUE(WaitFor([&] {
+      return members_.Metrics(follower_).find("etcd_server_proposals_pending 1") !=
+             std::string::npos;
+    }));
+  }
+
+  const Names all_ = {"a", "b", "c"};
+  Members members_{all_};
+  std::string leader_;
+  std::string follower_;
+  std::future<std::string> put_;
+};
+
+TEST_F(RunningPutTest, AStoppingFollowerFinishesIt) {
+  auto exit = std::async(std::launch::async, [&] { return members_.Terminate(follower_); });
+  ASSERT_TRUE(WaitFor([&] { return members_.Metrics(follower_).empty(); }));
+  members_.Continue(leader_);
+  EXPECT_EQ(put_.get(), "");
+  EXPECT_EQ(exit.get(), 128 + 15);
+}
+
+TEST_F(RunningPutTest, AFollowerWithoutAQuorumFailsItAndStops) {
+  EXPECT_EQ(members_.Terminate(follower_), 128 + 15);
+  EXPECT_THAT(put_.get(), testing::HasSubstr("etcdserver: server stopped"));
+}
+
 TEST(OrderlyStopTest, AStreamedRangeEndsWithAnErrorThatClientsRetry) {
   Members members({"a"});
   members.StartAll();

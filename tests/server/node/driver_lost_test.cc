@@ -86,7 +86,8 @@ TEST(DriverTest, AProposalLostInATransferIsAnsweredByTheNextLeader) {
   const Members::Answer dropped = cluster.Propose(third, "dropped");
   cluster.Settle(3);
   cluster.at(next).wal_held = false;
-  for (int i = 0; i < 60 && cluster.driver(leader).leader() == MemberId{leader}; ++i) cluster.Round();
+  for (int i = 0; i < 60 && cluster.driver(leader).leader() == MemberId{leader}; ++i)
+    cluster.Round();
   cluster.Cut(leader);  // before it can pass the proposal on
   cluster.Pass(milliseconds(400));
   EXPECT_EQ(cluster.driver(third).leader(), MemberId{next});

@@ -82,6 +82,9 @@ class CheckedMachine final : public server::node::StateMachine {
                  std::uint64_t hash_every, const bool& dead)
       : inner_(inner), member_(member), checks_(checks), hash_every_(hash_every), dead_(dead) {}
 
+  bool Prefetch(std::span<const server::raft::Entry> next) override {
+    return inner_.Prefetch(next);
+  }
   bool Prepare(const server::raft::Entry& entry) override { return inner_.Prepare(entry); }
   bool PrepareWaits() const override { return inner_.PrepareWaits(); }
   bool InEntry() const override { return inner_.InEntry(); }
