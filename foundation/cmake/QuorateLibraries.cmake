@@ -22,7 +22,7 @@
 # this one need no variant.
 
 set(QUORATE_SIMULATED_LIBRARIES raft wire wal snapshot storage mvcc lease auth membership watch apply peer node reads guard
-  statemachine)
+  statemachine api_coordination)
 set(QUORATE_PLANTED_LIBRARIES backup_contract backup_retention backup_archive operator_plan)
 
 # The other top-level directories whose libraries each one may use.

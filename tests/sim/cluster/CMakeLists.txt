@@ -1,10 +1,11 @@
 # The cluster simulator: the libraries' simulated variants, N members in one thread (README.md).
-set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node reads guard statemachine)
+set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node reads guard statemachine
+  api_coordination)
 list(TRANSFORM libraries APPEND _sim)
 quorate_test_library(simulator
-  SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc cluster.cc fitness_monitors.cc injector.cc
-    member.cc member_memory.cc member_network.cc member_services.cc
-    network.cc oracle.cc plan.cc run.cc watchers.cc
+  SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc closing_checks.cc cluster.cc
+    fitness_monitors.cc injector.cc lease_checks.cc member.cc member_memory.cc member_network.cc member_renewals.cc
+    member_services.cc network.cc oracle.cc plan.cc run.cc stream_readers.cc watchers.cc
   USES test_support proto fitness ${libraries} sim test_check)
 
 # Real members in the pods of the simulated Kubernetes. A program links either a library or its simulated variant, and these
@@ -17,7 +18,8 @@ add_executable(quorate-sim main.cc)
 target_link_libraries(quorate-sim PRIVATE quorate::simulator quorate::options vendor::mimalloc)
 
 quorate_test(sim_site SOURCES site_test.cc USES raft_sim LABELS sim)
-quorate_test(cluster_sim APART SOURCES fitness_test.cc old_disks_test.cc sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
+quorate_test(cluster_sim APART SOURCES fitness_test.cc old_disks_test.cc scenarios_test.cc sim_test.cc
+  USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
   EXCEPT "SimTest.FreshSeeds*")
 
 # A sample of fresh seeds. The release gate runs more (full.cluster_sim).

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "foundation/base/check.h"
+#include "foundation/base/closed_alarm.h"
 #include "proto/rpc.pb.h"
 #include "server/apply/request.h"
 #include "server/membership/ids.h"
@@ -25,6 +26,14 @@ void ProposeRequest(Member& member, server::apply::RequestField field, const std
                           [](const Result<std::string>&) {});
 }
 
+std::string ClosingAlarm(etcdserverpb::AlarmRequest::AlarmAction action) {
+  etcdserverpb::AlarmRequest request;
+  request.set_action(action);
+  request.set_memberid(kClosedAlarmMember);
+  request.set_alarm(etcdserverpb::CORRUPT);
+  return request.SerializeAsString();
+}
+
 }  // namespace
 
 void Admin::Start() {
@@ -36,6 +45,7 @@ void Admin::Start() {
 
 void Admin::Look() {
   StartAdded();
+  if (Member* leader = cluster_.Leader()) Reopen(*leader);
   if (Member* leader = cluster_.Leader()) Replace(*leader);
 }
 
@@ -210,6 +220,29 @@ void Admin::Alarm(MemberId id, bool raised) {
   request.set_memberid(id.value);
   request.set_alarm(etcdserverpb::NOSPACE);
   ProposeRequest(*leader, server::apply::RequestField::kAlarm, request.SerializeAsString());
+}
+
+void Admin::Close(Member& member, Time lasts) {
+  if (!member.up()) return;
+  closed_until_ = std::max(closed_until_, cluster_.world().now() + lasts);
+  const std::uint64_t id = member.driver().NextRequestId();
+  member.driver().Propose(
+      id,
+      server::apply::MakeRequest(server::apply::RequestField::kAlarm,
+                                 ClosingAlarm(etcdserverpb::AlarmRequest::ACTIVATE), id),
+      [this, &member, id](const Result<std::string>& answer) {
+        etcdserverpb::AlarmResponse response;
+        if (!member.up() || !answer.ok() || !response.ParseFromString(*answer)) return;
+        cluster_.closing_checks().NoteAnswer(id, Revision{response.header().revision()});
+      });
+}
+
+// A delayed request can close the cluster at any time, so this is tried at every look.
+void Admin::Reopen(Member& leader) {
+  if (cluster_.world().now() < closed_until_ && !cluster_.healing()) return;
+  if (!leader.machine().applier().alarms().closed()) return;
+  ProposeRequest(leader, server::apply::RequestField::kAlarm,
+                 ClosingAlarm(etcdserverpb::AlarmRequest::DEACTIVATE));
 }
 
 }  // namespace quorate::sim::cluster

@@ -33,10 +33,13 @@ class Admin {
   void Backup(MemberId member, Time lasts);
   void Compact(std::uint64_t choice, bool physical);
   void Alarm(MemberId member, bool raised);
+  // Closes the cluster to writes through this member. It is reopened after `lasts`.
+  void Close(Member& member, Time lasts);
 
  private:
   void ReadBackup(Member& from, std::uint64_t token, LogIndex applied, Time lasts);
   void Look();
+  void Reopen(Member& leader);
   void StartAdded();
   void Replace(Member& leader);
   void Propose(Member& leader, server::raft::ConfChange change);
@@ -45,6 +48,7 @@ class Admin {
   std::map<MemberId, server::membership::Member> pending_;  // asked for, not seen yet
   std::map<MemberId, Time> asked_out_;  // lost members, when their removal was asked
   std::set<MemberId> replaced_;
+  Time closed_until_{0};
 };
 
 }  // namespace quorate::sim::cluster

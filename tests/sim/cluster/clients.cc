@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "server/api/coordination/lease_renewal.h"
 #include "server/apply/request.h"
 #include "server/mvcc/record.h"
 #include "tests/check/leases.h"
@@ -137,7 +138,8 @@ void Clients::Issue(Client& client, Member& member) {
   if (client.holds_leases && client.lease == 0) return Grant(op, member, client);
   if (client.holds_leases && client.random.Chance(500)) {
     if (client.renewals == 0) return Revoke(op, member, client);
-    Renew(client, member);
+    --client.renewals;
+    Renew(client, LeaseId{client.lease}, member);
   }
   op->lease = client.lease;
   const std::uint64_t choice = client.random.Below(10);
@@ -241,48 +243,44 @@ void Clients::Grant(const Op& op, Member& member, Client& client) {
   Propose(op, member, static_cast<int>(RequestField::kLeaseGrant), request.SerializeAsString());
 }
 
-// At the leader, as the api does it.
-void Clients::Renew(Client& client, Member& member) {
-  --client.renewals;
-  Member* leader = cluster_.Find(member.driver().leader());
-  if (leader == nullptr || !leader->up()) return;
-  const std::size_t record = history_.operations.size();
+void Clients::Renew(const Client& client, LeaseId lease, Member& member) {
   check::Operation& operation = history_.operations.emplace_back();
   operation.client = client.number;
   operation.invoked = cluster_.world().now().count();
   etcdserverpb::LeaseKeepAliveRequest request;
-  request.set_id(client.lease);
+  request.set_id(lease.value);
   operation.request = std::move(request);
-  const LeaseId lease{client.lease};
-  const auto told = [this, record, lease](std::int64_t ttl) {
+  SendRenewal(history_.operations.size() - 1, lease, member);
+}
+
+// Like the keep-alive stream, this asks again while the lease is expired but not yet revoked.
+void Clients::SendRenewal(std::size_t record, LeaseId lease, Member& member) {
+  member.renewals().Renew(lease, [this, record, lease, &member](const Result<std::int64_t>& ttl) {
+    if (!ttl.ok()) return;
+    if (*ttl == server::api::kLeaseExpiring) {
+      return member.Later(server::api::kRenewalRetryInterval, [this, record, lease, &member] {
+        if (!healing_) SendRenewal(record, lease, member);
+      });
+    }
     etcdserverpb::LeaseKeepAliveResponse response;
     response.mutable_header()->set_cluster_id(cluster_.id().value);
     response.set_id(lease.value);
-    response.set_ttl(ttl);
+    response.set_ttl(*ttl);
     check::Operation& renewal = history_.operations[record];
     renewal.outcome = check::Outcome::kOk;
     renewal.returned = cluster_.world().now().count();
     renewal.response = std::move(response);
-  };
-  const auto renew = [leader, lease, told](const Status& current) {
-    if (!current.ok() || !leader->up() || !leader->machine().lessor().primary()) return;
-    const Result<std::int64_t> ttl = leader->machine().lessor().Renew(lease);
-    if (ttl.ok()) leader->Renewed(lease);
-    if (ttl.ok() || !leader->machine().lessor().Exists(lease)) return told(ttl.ok() ? *ttl : 0);
-    // Over, but not revoked yet.
-    etcdserverpb::LeaseRevokeRequest revoke;
-    revoke.set_id(lease.value);
-    const std::uint64_t id = leader->driver().NextRequestId();
-    leader->driver().ProposeLeading(
-        id, server::apply::MakeRequest(RequestField::kLeaseRevoke, revoke.SerializeAsString(), id),
-        [leader, told](const Result<std::string>& revoked) {
-          const bool gone = revoked.ok() || revoked.error().code == Code::kNotFound;
-          if (gone && leader->up()) told(0);
-        });
-  };
-  leader->driver().Post([leader, renew] {
-    if (!leader->machine().lessor().primary()) return;
-    leader->driver().Read(server::node::Consistency::kLinearizable, renew);
+    cluster_.lease_checks().NoteAnswer(lease, Time(renewal.invoked), *ttl);
+  });
+}
+
+// Renews an abandoned lease around the time at which it expires, in one batch with the current one.
+void Clients::RenewLate(Client& client, LeaseId lease) {
+  cluster_.world().After(milliseconds(1500 + client.random.Below(6000)), [this, &client, lease] {
+    Member* member = cluster_.Pick(client.random.Next());
+    if (healing_ || member == nullptr || !member->up() || member->driver().is_learner()) return;
+    Renew(client, lease, *member);
+    if (client.lease != 0) Renew(client, LeaseId{client.lease}, *member);
   });
 }
 
@@ -292,8 +290,10 @@ void Clients::Revoke(const Op& op, Member& member, Client& client) {
   op->lease = std::exchange(client.lease, 0);
   if (client.random.Chance(500)) {
     op->open = false;
+    RenewLate(client, LeaseId{op->lease});
     return op->then(true);
   }
+  cluster_.lease_checks().NoteRevoking(LeaseId{op->lease});
   etcdserverpb::LeaseRevokeRequest request;
   request.set_id(op->lease);
   Record(op, member, request);
@@ -314,6 +314,11 @@ void Clients::Answered(const Op& op, Member& member, const Result<std::string>& 
       op->then(true);
     });
     return;
+  }
+  if (answer.error() == server::apply::ClosedToWrites()) {
+    ++cluster_.counts().closed_writes;
+    history_.operations[op->record].outcome = check::Outcome::kFailed;  // it must have no effect
+    history_.operations[op->record].returned = cluster_.world().now().count();
   }
   op->then(false);
 }

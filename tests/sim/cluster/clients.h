@@ -52,7 +52,9 @@ class Clients {
   void Get(const Op& op, Member& member);
   void Txn(const Op& op, Member& member, Client& client);
   void Grant(const Op& op, Member& member, Client& client);
-  void Renew(Client& client, Member& member);
+  void Renew(const Client& client, LeaseId lease, Member& member);
+  void SendRenewal(std::size_t record, LeaseId lease, Member& member);
+  void RenewLate(Client& client, LeaseId lease);
   void Revoke(const Op& op, Member& member, Client& client);
   void Propose(const Op& op, Member& member, int field, const std::string& message);
   // Into the history; the answer comes later, or never.

@@ -43,6 +43,15 @@ void Counts::Add(const Counts& other) {
   recognised += other.recognised;
   refused += other.refused;
   changes += other.changes;
+  renewals += other.renewals;
+  renewals_too_late += other.renewals_too_late;
+  shortcut_renewals += other.shortcut_renewals;
+  single_renewals += other.single_renewals;
+  expired_after_renewal += other.expired_after_renewal;
+  leaders_gone += other.leaders_gone;
+  false_alarms += other.false_alarms;
+  closings += other.closings;
+  closed_writes += other.closed_writes;
   for (std::size_t i = 0; i < kFaultKinds; ++i) kinds[i] += other.kinds[i];
 }
 

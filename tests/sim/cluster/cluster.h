@@ -18,7 +18,9 @@
 #include <vector>
 
 #include "tests/sim/cluster/checks.h"
+#include "tests/sim/cluster/closing_checks.h"
 #include "tests/sim/cluster/fitness_monitors.h"
+#include "tests/sim/cluster/lease_checks.h"
 #include "tests/sim/cluster/member.h"
 #include "tests/sim/cluster/network.h"
 #include "tests/sim/cluster/oracle.h"
@@ -48,6 +50,16 @@ struct Counts {
   std::uint64_t refused = 0;     // starts with a directory of somebody else, or in use
   std::uint64_t changes = 0;     // of the membership that were accepted
 
+  std::uint64_t renewals = 0;               // acknowledged
+  std::uint64_t renewals_too_late = 0;      // answered with "not found"
+  std::uint64_t shortcut_renewals = 0;      // batches that a leader answered without a round
+  std::uint64_t single_renewals = 0;        // answered by a leader that does not know batches
+  std::uint64_t expired_after_renewal = 0;  // leases
+  std::uint64_t leaders_gone = 0;           // reports by the followers of a leader that has ended
+  std::uint64_t false_alarms = 0;           // the same reports, but the leader still leads
+  std::uint64_t closings = 0;               // acknowledged
+  std::uint64_t closed_writes = 0;          // refused by a closed cluster
+
   void Add(const Counts& other);
 };
 
@@ -65,6 +77,8 @@ class Cluster {
   void SetId(ClusterId id) { id_ = id; }
   World& world() { return world_; }
   Checks& checks() { return checks_; }
+  LeaseChecks& lease_checks() { return lease_checks_; }
+  ClosingChecks& closing_checks() { return closing_checks_; }
   Oracle& oracle() { return oracle_; }
   Network& network() { return network_; }
   FitnessMonitors& fitness() { return fitness_; }
@@ -100,6 +114,8 @@ class Cluster {
   ClusterId id_{7};
   World world_;
   Checks checks_;
+  LeaseChecks lease_checks_{*this};
+  ClosingChecks closing_checks_{*this};
   Oracle oracle_;
   Network network_;
   FitnessMonitors fitness_{*this};

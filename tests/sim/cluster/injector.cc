@@ -460,6 +460,8 @@ void Injector::Administer(const Fault& fault, Member& member, Admin& admin) {
       return admin.Backup(member.id(), fault.lasts);
     case FaultKind::kCompact:
       return admin.Compact(fault.value, fault.b % 2 == 0);
+    case FaultKind::kClose:
+      return admin.Close(member, fault.lasts);
     default:
       admin.Alarm(member.id(), true);
       return Undo(fault.lasts, [&admin, id = member.id()] { admin.Alarm(id, false); });

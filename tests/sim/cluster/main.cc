@@ -5,6 +5,7 @@
 #include <cstring>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include "tests/sim/cluster/run.h"
 
@@ -162,7 +163,17 @@ void PrintTotals(const Totals& totals, double wall, bool sites) {
       count(totals.counts.installs), count(totals.counts.changes), count(totals.counts.expired),
       count(totals.messages), count(totals.compared));
   std::printf("%s", FaultReport(totals.counts).c_str());
+  std::printf("%s", OutcomeReport(totals.counts).c_str());
   std::printf("%s", SiteReport(!sites).c_str());
+}
+
+// Many seeds with the default options must reach every counted outcome.
+bool ReachedEnough(const RunOptions& run, const Totals& totals) {
+  const bool is_default = run.plan == PlanOptions() && !run.only && run.planted.empty();
+  if (!is_default || totals.seeds < 100) return true;
+  const std::vector<std::string> rare = RareOutcomes(totals.counts, totals.seeds);
+  for (const std::string& name : rare) std::printf("too few %s\n", name.c_str());
+  return rare.empty();
 }
 
 int Main(int count, char** texts) {
@@ -186,7 +197,7 @@ int Main(int count, char** texts) {
     if (!RunOne(seed, arguments, totals) && !arguments.keep_going) break;
   }
   PrintTotals(totals, wall(), arguments.sites);
-  return totals.failed + totals.differ == 0 ? 0 : 1;
+  return ReachedEnough(arguments.run, totals) && totals.failed + totals.differ == 0 ? 0 : 1;
 }
 
 }  // namespace

@@ -37,6 +37,7 @@ Settings SettingsOf(const Plan& plan) {
   settings.node.founder_listens = kFounderListens;
   settings.machine.lease_ttl_min = 2;
   settings.machine.lease_extension = plan.election;
+  settings.machine.lease_checkpoint_interval = plan.lease_checkpoint_interval;
   settings.machine.compaction_rows = plan.compaction_rows;
   settings.machine.compaction_pause = milliseconds(10);
   return settings;
@@ -69,6 +70,7 @@ void Member::Boot() {
   if (driver_ != nullptr || retired_ || unusable_) return;
   ++life_;
   ++cluster_.counts().boots;
+  powered_off_ = false;
   started_ = cluster_.world().now();
   busy_until_ = Time(0);
   clock_.BeginTurn();
@@ -84,6 +86,7 @@ void Member::Boot() {
     Schedule(Time(0));
     Publish();
     Remember(1);
+    stream_readers_->Run();
     Later(kRedialPause, [this] { HearCallers(); });
     return;
   }
@@ -174,6 +177,8 @@ Status Member::Start() {
       .clock = &clock_,
       .post = [this](std::function<void()> task) { driver_->Post(std::move(task)); },
       .after = std::bind_front(&Member::After, this)});
+  renewals_.emplace(cluster_, *this);
+  stream_readers_.emplace(cluster_, *this, peers_);
   driver_->inbox().OnArrival([this] { Schedule(microseconds(20)); });
   wrecked_ = false;
   return ours_ ? Greet() : Status();
@@ -183,13 +188,17 @@ void Member::Hook() {
   checked_->on_lead = [this] {
     cluster_.world().Trace("leads", id().value, driver_->core().term().value);
     lease_floor_.clear();
-    for (const LeaseId lease : machine_->lessor().List()) Renewed(lease);
+    for (const LeaseId lease : machine_->lessor().List()) lease_floor_[lease] = clock_.Peek();
   };
   checked_->on_entry = [this](const server::raft::Entry& entry) { NoteEntry(entry); };
 }
 
-// A lease that is granted while this member leads runs from now.
 void Member::NoteEntry(const server::raft::Entry& entry) {
+  // After a restart, the store may be ahead of the entry.
+  if (!dying_ && machine_->applier().position().index == entry.index) {
+    cluster_.lease_checks().NoteApplied(*this, entry);
+    cluster_.closing_checks().NoteApplied(*this, entry);
+  }
   const auto name = server::apply::MessageOf(entry.data.view(),
                                              server::apply::RequestField::kClusterMemberAttrSet);
   membershippb::ClusterMemberAttrSetRequest named;
@@ -200,7 +209,7 @@ void Member::NoteEntry(const server::raft::Entry& entry) {
       server::apply::MessageOf(entry.data.view(), server::apply::RequestField::kLeaseGrant);
   etcdserverpb::LeaseGrantRequest request;
   if (!grant || !request.ParseFromArray(grant->data(), static_cast<int>(grant->size()))) return;
-  Renewed(LeaseId{request.id()});
+  lease_floor_[LeaseId{request.id()}] = clock_.Peek();
 }
 
 // The member tells the others its name once it can.
@@ -357,6 +366,8 @@ void Member::TearDown() {
   held_.clear();
   read_queue_.reset();
   driver_.reset();
+  renewals_.reset();
+  stream_readers_.reset();
   checked_.reset();
   machine_.reset();
   incarnation_log_.reset();
@@ -367,10 +378,12 @@ void Member::TearDown() {
   turn_at_ = kNever;
   paused_ = false;
   io_stop_ = 0;
-  if (dying_by_ == End::kPowerLoss) {
+  powered_off_ = dying_by_ == End::kPowerLoss;
+  if (powered_off_) {
     disk_.Crash();
   } else {
     disk_.Kill();
+    cluster_.network().CloseStreamsOf(id());
   }
   dying_ = false;
   if (exit_ == server::node::Exit::kRemoved) retired_ = true;

@@ -29,6 +29,8 @@
 #include "tests/sim/cluster/checked_machine.h"
 #include "tests/sim/cluster/checks.h"
 #include "tests/sim/cluster/member_clock.h"
+#include "tests/sim/cluster/member_renewals.h"
+#include "tests/sim/cluster/stream_readers.h"
 #include "tests/sim/disk.h"
 #include "tests/sim/prng.h"
 
@@ -85,6 +87,8 @@ class Member final : public server::statemachine::MachineServices,
   bool lost_by_fault() const {
     return unusable_ && (suspect_ || why_.find("one bit of a record") != std::string::npos);
   }
+  // Its machine lost power, and its process has not been started since.
+  bool powered_off() const { return powered_off_; }
   bool paused() const { return paused_; }
   std::uint64_t life() const { return life_; }
   Time started() const { return started_; }
@@ -97,6 +101,8 @@ class Member final : public server::statemachine::MachineServices,
   server::reads::Member reading() {
     return {&*read_queue_, &machine_->applier().reads(), driver_.get(), &memory_};
   }
+  MemberRenewals& renewals() { return *renewals_; }
+  StreamReaders& stream_readers() { return *stream_readers_; }
   sim::Disk& disk() { return disk_; }
   MemberClock& clock() { return clock_; }
   server::auth::Tokens& login_tokens() { return login_tokens_; }
@@ -158,8 +164,7 @@ class Member final : public server::statemachine::MachineServices,
   std::uint64_t Hold(std::shared_ptr<server::node::SnapshotSource> source);
   std::shared_ptr<server::node::SnapshotSource> Release(std::uint64_t token);
 
-  void Renewed(LeaseId lease) { lease_floor_[lease] = clock_.Peek(); }
-  // Whether it leads and keeps a lease for longer than its TTL and `late` since it was renewed.
+  // Whether it leads and keeps a lease for longer than its TTL and `late` since the last renewal.
   bool KeepsLeaseFor(std::chrono::nanoseconds late) const;
   // Called after each turn, to hand on what was kept until its end.
   std::function<void(Member&)> after_turn;
@@ -224,11 +229,13 @@ class Member final : public server::statemachine::MachineServices,
   std::unique_ptr<server::node::Driver> driver_;
   server::budget::ClientMemory memory_;
   std::optional<server::reads::ReadQueue> read_queue_;
+  std::optional<MemberRenewals> renewals_;
+  std::optional<StreamReaders> stream_readers_;
   std::unique_ptr<server::guard::IncarnationLog> incarnation_log_;
   std::set<MemberId> peers_;
   std::set<MemberId> strangers_;  // introduced themselves before the log did
   std::map<std::uint64_t, std::shared_ptr<server::node::SnapshotSource>> held_;
-  std::map<LeaseId, io::Clock::Instant> lease_floor_;
+  std::map<LeaseId, io::Clock::Instant> lease_floor_;  // its grant, or the start of this leadership
   std::uint64_t tokens_ = 0;
 
   std::uint64_t life_ = 0;
@@ -238,6 +245,7 @@ class Member final : public server::statemachine::MachineServices,
   bool log_due_ = false;
   bool running_ = false;  // inside a turn
   bool paused_ = false;
+  bool powered_off_ = false;
   bool retired_ = false;
   bool unusable_ = false;
   bool suspect_ = false;

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "proto/rpc.pb.h"
-#include "server/apply/request.h"
 #include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
 #include "server/statemachine/outgoing.h"
@@ -54,7 +52,9 @@ void Member::CheckpointLeases(const std::vector<server::lease::LeaseCheckpoint>&
 void Member::RevokeLease(LeaseId lease) {
   const auto view = machine_->lessor().Find(lease, false);
   const auto floor = lease_floor_.find(lease);
-  if (view && floor != lease_floor_.end()) {
+  // A new leader grants the whole TTL again, unless it continues from a checkpoint.
+  const bool has_checkpoints = settings_.machine.lease_checkpoint_interval.count() > 0;
+  if (view && floor != lease_floor_.end() && !has_checkpoints) {
     const auto lived = clock_.Peek() - floor->second;
     if (lived < seconds(view->granted_ttl)) {
       cluster_.world().Fail("lease: " + self_.name + " revokes lease " +
@@ -62,19 +62,7 @@ void Member::RevokeLease(LeaseId lease) {
     }
   }
   ++cluster_.counts().expired;
-  // As app::RevokeWhileLeading.
-  driver_->Read(server::node::Consistency::kLinearizable, [this, lease, term = driver_->term()](
-                                                              const Status& confirmed) {
-    if (!confirmed.ok() || driver_->term() != term || !leads()) return;
-    etcdserverpb::LeaseRevokeRequest request;
-    request.set_id(lease.value);
-    const std::uint64_t request_id = driver_->NextRequestId();
-    driver_->ProposeLeading(
-        request_id,
-        server::apply::MakeRequest(server::apply::RequestField::kLeaseRevoke,
-                                   request.SerializeAsString(), request_id, login_tokens_.Root()),
-        [](const Result<std::string>&) {});
-  });
+  server::statemachine::RevokeWhileLeading(*driver_, login_tokens_, lease);
 }
 
 bool Member::KeepsLeaseFor(std::chrono::nanoseconds late) const {
@@ -82,7 +70,8 @@ bool Member::KeepsLeaseFor(std::chrono::nanoseconds late) const {
          std::ranges::any_of(lease_floor_, [&](const auto& entry) {
            const auto& [lease, floor] = entry;
            const auto view = machine_->lessor().Find(lease, false);
-           return view && clock_.Peek() - floor > seconds(view->granted_ttl) + late;
+           const auto since = std::max(floor, renewals_->last_arrival());
+           return view && clock_.Peek() - since > seconds(view->granted_ttl) + late;
          });
 }
 

@@ -79,6 +79,52 @@ std::optional<Time> Network::ConnectedSince(MemberId from, MemberId to) {
   return since;
 }
 
+Dialled Network::Dial(MemberId from, MemberId to) {
+  for (const Pair& pair : {Pair{from, to}, Pair{to, from}}) {
+    const auto link = links_.find(pair);
+    if (link == links_.end()) continue;
+    if (link->second.quiet > 0) return Dialled::kSilent;
+    if (link->second.cuts > 0) return Dialled::kRefused;
+  }
+  const auto listens = listens_.find(to);
+  Member* other = cluster_.Find(listens == listens_.end() ? to : listens->second);
+  if (other == nullptr || other->powered_off() || other->paused()) return Dialled::kSilent;
+  if (!other->up()) return Dialled::kRefused;
+  if (weather_.damage > 0 && random_.Chance(weather_.damage)) return Dialled::kRefused;
+  const bool is_removed = other->machine().cluster().roster()->removed.contains(from);
+  return other->id() != to || is_removed ? Dialled::kRejected : Dialled::kAccepted;
+}
+
+void Network::Carry(MemberId from, MemberId to, std::function<void(Member&)> arrive) {
+  if (!Carries(from, to) || (weather_.loss > 0 && random_.Chance(weather_.loss))) return;
+  cluster_.world().After(Travel(), [this, from, to, arrive = std::move(arrive)] {
+    Member* receiver = cluster_.Find(to);
+    if (listens_.contains(to) || receiver == nullptr) return;
+    if (Carries(from, to) && receiver->up()) arrive(*receiver);
+  });
+}
+
+void Network::CloseStreamsOf(MemberId member) {
+  for (const Member* reader : cluster_.Present()) {
+    if (!reader->up() || !Carries(member, reader->id())) continue;
+    Time delay = Travel();
+    for (const bool append : {false, true}) {  // the end of a stream follows its data
+      const auto stream = streams_.find({{member, reader->id()}, append});
+      if (stream == streams_.end()) continue;
+      delay = std::max(delay, stream->second.last_arrival - cluster_.world().now());
+    }
+    EndStream(member, reader->id(), delay);
+  }
+}
+
+void Network::EndStream(MemberId writer, MemberId reader, Time delay) {
+  Member* member = cluster_.Find(reader);
+  if (member == nullptr || !member->up()) return;
+  member->Later(delay, [member, writer, closed = cluster_.world().now()] {
+    member->stream_readers().End(writer, closed);
+  });
+}
+
 Time Network::Travel(std::size_t bytes) {
   Time time = static_cast<std::int64_t>(bytes) * weather_.per_kilobyte / 1024 +
               microseconds(100 + random_.Below(400)) + weather_.delay;
@@ -331,6 +377,8 @@ void Network::Cut(MemberId from, MemberId to, int by, bool quiet) {
   Link& link = links_[{from, to}];
   (quiet ? link.quiet : link.cuts) += by;
   if (link.cuts == 0 && link.quiet == 0) link.since = cluster_.world().now();
+  // Half of the cuts that the sender notices reset the stream, as a proxy or a firewall does.
+  if (by > 0 && !quiet && random_.Chance(500)) EndStream(from, to, Time(0));
 }
 
 void Network::Reset(MemberId a, MemberId b) {
@@ -340,6 +388,7 @@ void Network::Reset(MemberId a, MemberId b) {
     links_[{at, other}].since = cluster_.world().now();
     Member* member = cluster_.Find(at);
     if (member != nullptr && member->up()) member->Unreachable(other);
+    EndStream(other, at, Time(0));
   }
 }
 
@@ -354,6 +403,7 @@ void Network::GiveAddress(MemberId of, MemberId to) {
     listens_[of] = to;
   }
   Restarted(of);  // its connections end
+  CloseStreamsOf(of);
 }
 
 void Network::Break(const Pair& pair) {

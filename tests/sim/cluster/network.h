@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -38,6 +39,14 @@ struct Weather {
   Time per_kilobyte{0};
 };
 
+// The result of an attempt to connect to a member's peer port.
+enum class Dialled : std::uint8_t {
+  kAccepted,
+  kRejected,  // an HTTP error: another member has the address, or the caller was removed
+  kRefused,   // the connection fails at once
+  kSilent,    // nothing comes back
+};
+
 class Network {
  public:
   Network(Cluster& cluster, std::uint64_t seed, bool framed)
@@ -48,6 +57,12 @@ class Network {
                     std::shared_ptr<server::node::SnapshotSource> source,
                     std::function<void(bool)> done);
   std::optional<Time> ConnectedSince(MemberId from, MemberId to);
+  Dialled Dial(MemberId from, MemberId to);
+  Time RoundTrip() { return Travel() + Travel(); }
+  // Carries a request or a response outside Raft. `arrive` gets the receiver, unless it is lost.
+  void Carry(MemberId from, MemberId to, std::function<void(Member&)> arrive);
+  // The member's kernel closes its connections, and the peers that it reaches learn of that.
+  void CloseStreamsOf(MemberId member);
 
   // Cuts add up; a link carries nothing while there is one. quiet: the sender does not learn.
   void Cut(MemberId from, MemberId to, int by, bool quiet);
@@ -92,6 +107,7 @@ class Network {
   bool TakesSnapshot(MemberId to, const std::string& bytes, const std::string& sent);
   void SendSingly(Member& from, const server::raft::Message& message);
   void Break(const Pair& pair);
+  void EndStream(MemberId writer, MemberId reader, Time delay);
   void Arrive(MemberId from, MemberId to, std::vector<server::raft::Message> messages);
   void Store(server::raft::Message message, bool files, const std::string& bytes,
              const std::function<void(bool)>& done);

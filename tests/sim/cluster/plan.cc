@@ -68,7 +68,8 @@ constexpr std::array<std::string_view, kFaultKinds> kNames = {"loss",
                                                               "no-space-alarm",
                                                               "bend",
                                                               "two-to-one",
-                                                              "false-unfit"};
+                                                              "false-unfit",
+                                                              "close"};
 
 // How often a kind comes, against the others, where a seed uses it.
 std::uint64_t WeightOf(FaultKind kind) {
@@ -149,11 +150,11 @@ void DrawOptions(Plan& plan, const PlanOptions& options, Prng& random) {
 }
 
 // In every other run, a few. They have their own random numbers, so the seed's other faults stay.
-void AddSome(Plan& plan, FaultKind kind, std::uint64_t salt) {
+void AddSome(Plan& plan, FaultKind kind, std::uint64_t salt, int count) {
   Prng random(plan.seed ^ salt);
   if (random.Chance(500)) return;
   const auto last = static_cast<std::uint64_t>(plan.faults_until.count());
-  for (int i = 0; i < 6; ++i) {
+  for (int i = 0; i < count; ++i) {
     Fault fault;
     fault.at = Time(static_cast<std::int64_t>(random.Below(last)));
     fault.kind = kind;
@@ -205,6 +206,7 @@ Plan MakePlan(std::uint64_t seed, const PlanOptions& options) {
   Plan plan;
   plan.seed = seed;
   DrawOptions(plan, options, random);
+  if (Prng(seed ^ 0x1EA5E).Chance(250)) plan.lease_checkpoint_interval = seconds(1);
   plan.faults_until = Time(static_cast<std::int64_t>(options.seconds * 1e9));
   std::vector<FaultKind> bag = DrawSwarm(random);
   if (options.only != FaultKind::kCount) bag = {options.only};
@@ -224,8 +226,9 @@ Plan MakePlan(std::uint64_t seed, const PlanOptions& options) {
     plan.faults.push_back(fault);
   }
   if (options.only != FaultKind::kCount) return plan;
-  if (plan.voters == 2) AddSome(plan, FaultKind::kTwoToOne, 0x2701);
-  AddSome(plan, FaultKind::kFalseUnfit, Prng(seed).Next());
+  if (plan.voters == 2) AddSome(plan, FaultKind::kTwoToOne, 0x2701, 6);
+  AddSome(plan, FaultKind::kFalseUnfit, Prng(seed).Next(), 6);
+  AddSome(plan, FaultKind::kClose, Prng(~seed).Next(), 1);
   return plan;
 }
 

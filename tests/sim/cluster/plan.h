@@ -87,6 +87,7 @@ enum class FaultKind : std::uint8_t {
   // or not.
   kTwoToOne,
   kFalseUnfit,  // value: bits choose the members that wrongly find their disks stalled
+  kClose,       // the cluster is closed to writes, and reopened after `lasts`
   kCount,
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kCount);
@@ -121,6 +122,7 @@ struct Plan {
   int keys = 8;
   Time think{0};  // of a client between two requests
   std::size_t compaction_rows = 1000;
+  Time lease_checkpoint_interval{0};  // 0: no checkpoints
   std::vector<Fault> faults;
 };
 
@@ -128,6 +130,8 @@ struct PlanOptions {
   int members = 0;                     // 0: the seed decides
   double seconds = 40;                 // of faults
   FaultKind only = FaultKind::kCount;  // every fault is of this kind; kCount: the seed decides
+
+  bool operator==(const PlanOptions&) const = default;
 };
 
 Plan MakePlan(std::uint64_t seed, const PlanOptions& options);

@@ -1,6 +1,7 @@
 #include "tests/sim/cluster/run.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <map>
 
@@ -17,6 +18,23 @@ std::string ListOf(const std::set<std::size_t>& faults) {
   }
   return text.empty() ? "none" : text;
 }
+
+struct CountedOutcome {
+  const char* name;
+  std::uint64_t Counts::*count;
+  std::uint64_t min_per_100_seeds;
+};
+// Each minimum is a fifth of the usual count, or less.
+constexpr std::array<CountedOutcome, 8> kCountedOutcomes = {{
+    {"acknowledged renewals", &Counts::renewals, 1800},
+    {"renewals that came too late", &Counts::renewals_too_late, 200},
+    {"batches renewed without a round", &Counts::shortcut_renewals, 700},
+    {"renewed leases that expired", &Counts::expired_after_renewal, 150},
+    {"reports of a leader that is gone", &Counts::leaders_gone, 25},
+    {"false reports", &Counts::false_alarms, 15},
+    {"closings", &Counts::closings, 7},
+    {"writes refused while closed", &Counts::closed_writes, 400},
+}};
 
 }  // namespace
 
@@ -109,6 +127,24 @@ std::string FaultReport(const Counts& counts) {
          std::to_string(counts.recognised) + " were detected; " + std::to_string(counts.refused) +
          " starts in another member's directory were refused; " + std::to_string(counts.backups) +
          " backups were read\n";
+}
+
+std::string OutcomeReport(const Counts& counts) {
+  std::string text;
+  for (const CountedOutcome& outcome : kCountedOutcomes) {
+    text += (text.empty() ? "" : ", ") + std::to_string(counts.*outcome.count) + " " + outcome.name;
+  }
+  return text + "\n";
+}
+
+std::vector<std::string> RareOutcomes(const Counts& counts, std::uint64_t seeds) {
+  std::vector<std::string> rare;
+  for (const CountedOutcome& outcome : kCountedOutcomes) {
+    if (counts.*outcome.count < outcome.min_per_100_seeds * seeds / 100) {
+      rare.emplace_back(outcome.name);
+    }
+  }
+  return rare;
 }
 
 std::string SiteReport(bool brief) {

@@ -49,6 +49,12 @@ std::string Commit();
 // How often each kind of fault came.
 std::string FaultReport(const Counts& counts);
 
+// How often renewals, reports of a leader that is gone, and closings reached each of their
+// outcomes.
+std::string OutcomeReport(const Counts& counts);
+// The outcomes that so many seeds with the default options have reached too rarely.
+std::vector<std::string> RareOutcomes(const Counts& counts, std::uint64_t seeds);
+
 // Reached and hit, by name, of every place in the rooms; `brief`: totals and what was never
 // reached.
 std::string SiteReport(bool brief);

@@ -10,6 +10,7 @@
 #include <iterator>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "tests/sim/cluster/run.h"
 #include "tests/support/root.h"
@@ -49,6 +50,7 @@ void RunFresh(std::uint64_t first) {
               static_cast<unsigned long long>(first), static_cast<unsigned long long>(last - 1),
               simulated / 3600, static_cast<unsigned long long>(counts.faults), simulated / wall);
   std::printf("%s%s", FaultReport(counts).c_str(), SiteReport(true).c_str());
+  EXPECT_EQ(RareOutcomes(counts, last - first), std::vector<std::string>());
 }
 
 // Other seeds with each commit, and the same ones whenever that is tested again; the half tells the
@@ -63,6 +65,17 @@ TEST(SimTest, FreshSeedsHoldEveryInvariantFirstHalf) {
 
 TEST(SimTest, FreshSeedsHoldEveryInvariantSecondHalf) {
   RunFresh(FreshSeed(1));
+}
+
+TEST(SimTest, RandomFaultsReachRenewalsFastElectionsAndClosings) {
+  constexpr std::uint64_t kSeeds = 30;
+  Counts counts;
+  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    const Outcome outcome = RunSeed(seed, {});
+    ASSERT_EQ(outcome.violation.value_or(""), "") << "tests/sim/run --minimise --seed " << seed;
+    counts.Add(outcome.counts);
+  }
+  EXPECT_EQ(RareOutcomes(counts, kSeeds), std::vector<std::string>()) << OutcomeReport(counts);
 }
 
 TEST(SimTest, TheSameSeedGivesTheSameRun) {
