@@ -26,6 +26,7 @@ quorate_mutants(snapshot TESTS snapshot USES snapshot_sim storage_sim bolt sim)
 quorate_mutants(node TESTS node USES node_sim sim)
 quorate_mutants(peer TESTS peer_pure USES peer_sim sim)
 quorate_mutants(guard TESTS guard USES guard_sim sim)
+quorate_mutants(cluster TESTS cluster_sim USES simulator statemachine LINKS vendor::mimalloc)
 list(TRANSFORM QUORATE_PLANTED_LIBRARIES APPEND _planted OUTPUT_VARIABLE planted)
 quorate_mutants(disasters TESTS operator_disasters
   USES ${planted} scene ctl_app backup_archive backup_offline bolt mvcc sim_cluster sim io base LINKS vendor::mimalloc)
@@ -41,6 +42,10 @@ set_tests_properties(mutants.disasters PROPERTIES LABELS "sim;extended" TIMEOUT 
 # So must the model checker's walks.
 add_test(NAME mutants.walks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --by WalkTest)
 set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 1800 COST 300
+  ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
+# And the cluster simulator's checks of renewals, fast elections and closing.
+add_test(NAME mutants.cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of cluster)
+set_tests_properties(mutants.cluster PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 15
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
 add_test(NAME mutants.names COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --names)
 set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)

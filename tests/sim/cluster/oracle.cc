@@ -12,7 +12,8 @@ std::vector<SiteCount>& SiteCounts() {
 
 Oracle::Oracle(std::uint64_t seed, std::string_view planted,
                std::function<void(std::uint64_t)> crash)
-    : random_(seed),
+    : outer_(dynamic_cast<Oracle*>(site::oracle) == nullptr ? site::oracle : nullptr),
+      random_(seed),
       planted_(planted),
       crash_(std::move(crash)),
       chances_(site::Places().size(), 0) {
@@ -29,7 +30,7 @@ Oracle::Oracle(std::uint64_t seed, std::string_view planted,
 }
 
 Oracle::~Oracle() {
-  site::oracle = nullptr;
+  site::oracle = outer_;
 }
 
 bool Oracle::Reached(std::size_t id) {
@@ -40,7 +41,7 @@ bool Oracle::Reached(std::size_t id) {
   bool hit = false;
   switch (place.kind) {
     case site::Kind::kPlanted:
-      hit = place.name == planted_;
+      hit = place.name == planted_ || (outer_ != nullptr && outer_->Reached(id));
       break;
     case site::Kind::kBend:
       hit = chances_[id] > 0 && random_.Chance(chances_[id]);

@@ -50,6 +50,7 @@ class Oracle final : public site::Oracle {
     int after;
   };
 
+  site::Oracle* const outer_;  // that of a mutants program, which enables its own planted bug
   Prng random_;
   const std::string planted_;
   std::function<void(std::uint64_t)> crash_;
