@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "foundation/etcdclient/credentials.h"
-#include "foundation/etcdclient/endpoint.h"
 #include "foundation/tls/verify.h"
 
 #if GRPC_CPP_VERSION_MINOR >= 65  // it logs through Abseil
@@ -101,7 +100,6 @@ grpc::ChannelArguments MakeArguments(const Options& options, const Endpoint& end
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS,
                    std::max(100, Milliseconds(options.dial_timeout)));
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
-  arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
   if (options.keepalive_time.count() > 0) {
     arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS,
                      Milliseconds(std::max(options.keepalive_time, kKeepaliveMin)));
@@ -109,19 +107,22 @@ grpc::ChannelArguments MakeArguments(const Options& options, const Endpoint& end
     arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   }
   if (endpoint.tls && options.tls.has_value() && !options.tls->server_name.empty()) {
-    arguments.SetSslTargetNameOverride(options.tls->server_name);
+    arguments.SetSslTargetNameOverride(options.tls->server_name);  // also sets :authority
+  } else if (!endpoint.host.empty()) {
+    arguments.SetString(GRPC_ARG_DEFAULT_AUTHORITY, endpoint.target);
   }
   return arguments;
 }
 
 }  // namespace
 
-Result<std::shared_ptr<grpc::Channel>> MakeChannel(const Options& options,
-                                                   const std::string& text) {
+Result<ChannelFactory> MakeChannelFactory(const Options& options, const Endpoint& endpoint) {
   SetUpGrpcOnce();
-  const Endpoint endpoint = TRY(ParseEndpoint(text, options.tls.has_value()));
   const auto credentials = TRY(MakeCredentials(endpoint, options.tls.value_or(TlsOptions{})));
-  return grpc::CreateCustomChannel(endpoint.target, credentials, MakeArguments(options, endpoint));
+  return ChannelFactory(
+      [credentials, arguments = MakeArguments(options, endpoint)](const std::string& target) {
+        return grpc::CreateCustomChannel(target, credentials, arguments);
+      });
 }
 
 void Drain(grpc::CompletionQueue& queue) {
@@ -188,8 +189,7 @@ Error ToError(const grpc::Status& status) {
 
 bool MayHaveLeft(const Error& error) {
   return error.message != kRefusedCall &&
-         !error.message.starts_with("failed to connect to all addresses") &&
-         !error.message.starts_with("DNS resolution failed");
+         !error.message.starts_with("failed to connect to all addresses");
 }
 
 }  // namespace quorate::etcdclient

@@ -3,11 +3,13 @@
 // Thread: any.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
 #include "foundation/base/result.h"
 #include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/endpoint.h"
 
 namespace grpc {
 class Channel;
@@ -17,10 +19,11 @@ class Status;
 
 namespace quorate::etcdclient {
 
-// Makes a channel whose connection is not shared with any other channel. Errors: kInvalidArgument
-// for an endpoint or TLS text that cannot be used.
-Result<std::shared_ptr<grpc::Channel>> MakeChannel(const Options& options,
-                                                   const std::string& endpoint);
+// Makes a channel to a gRPC target that has addresses, not names. Its connection is not shared with
+// any other channel. TLS and :authority use the endpoint's host, whatever the target is.
+using ChannelFactory = std::function<std::shared_ptr<grpc::Channel>(const std::string& target)>;
+// Errors: kInvalidArgument for a TLS text that cannot be used.
+Result<ChannelFactory> MakeChannelFactory(const Options& options, const Endpoint& endpoint);
 
 // Shuts the queue down and waits until its calls have completed.
 void Drain(grpc::CompletionQueue& queue);

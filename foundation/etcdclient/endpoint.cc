@@ -1,6 +1,7 @@
 #include "foundation/etcdclient/endpoint.h"
 
-#include <algorithm>
+#include <charconv>
+#include <optional>
 #include <string>
 
 #include "foundation/base/strings.h"
@@ -22,9 +23,11 @@ bool TakePrefix(std::string_view& text, std::string_view prefix) {
   return true;
 }
 
-bool IsPort(std::string_view text) {
-  return !text.empty() && text.size() <= 5 &&
-         std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
+std::optional<std::uint16_t> ParsePort(std::string_view text) {
+  std::uint16_t port = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return port;
 }
 
 }  // namespace
@@ -47,25 +50,32 @@ Result<Endpoint> ParseEndpoint(std::string_view text, bool tls_without_scheme) {
   }
   if (rest.ends_with('/')) rest.remove_suffix(1);
   const auto colon = rest.rfind(':');
-  if (colon == std::string_view::npos || !IsPort(rest.substr(colon + 1)) ||
-      rest.find('/') != std::string_view::npos) {
+  if (colon == std::string_view::npos || rest.find('/') != std::string_view::npos) {
     return Unclear(text);
   }
+  const std::optional<std::uint16_t> port = ParsePort(rest.substr(colon + 1));
+  if (!port) return Unclear(text);
+  endpoint.port = *port;
   std::string_view host = rest.substr(0, colon);
   if (host.empty()) {
     endpoint.host = kThisHost;
-    endpoint.target = "dns:///" + endpoint.host + std::string(rest);
+    endpoint.target = endpoint.host + std::string(rest);
     return endpoint;
   }
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
+    if (host.empty()) return Unclear(text);
   } else if (host.find(':') != std::string_view::npos) {
     return Unclear(text);
   }
   endpoint.host = std::string(host);
+  // A URL writes the % before an IPv6 zone as %25.
+  if (const auto zone = host.find("%25"); zone != std::string_view::npos) {
+    endpoint.host.erase(zone + 1, 2);
+  }
   const bool is_ipv6 = host.find(':') != std::string_view::npos;
-  endpoint.target = "dns:///" + (is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host) +
-                    std::string(rest.substr(colon));
+  endpoint.target =
+      (is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host) + std::string(rest.substr(colon));
   return endpoint;
 }
 

@@ -1,6 +1,7 @@
 // Endpoint: the address of a member, in the forms that users write.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -9,9 +10,10 @@
 namespace quorate::etcdclient {
 
 struct Endpoint {
-  std::string target;  // gRPC's form: "dns:///host:port", "unix:/path"
+  std::string target;  // "host:port", "[::1]:port" or "unix:/path"
   bool tls = false;
   std::string host;  // without port and brackets; empty for unix sockets
+  std::uint16_t port = 0;
 };
 
 // Parses an endpoint. tls_without_scheme: whether "host:port" means TLS. ":port" means this

@@ -24,6 +24,7 @@ using std::chrono::milliseconds;
 constexpr int kAuthChangesMax = 20;
 constexpr milliseconds kPauseFirst{25};  // between two rounds over all endpoints; doubled each time
 constexpr milliseconds kPauseMax{200};
+constexpr milliseconds kAskPauseMax{10};  // between two checks whether names have been resolved
 constexpr const char* kBroken =
     ": the connection ended before the answer; a write may or may not have happened, so "
     "read before writing again";
@@ -104,7 +105,7 @@ std::vector<std::string> GrpcClient::endpoints() const {
 
 void GrpcClient::SetEndpoints(std::vector<std::string> endpoints) {
   const MutexLock lock(mutex_);
-  std::erase_if(channels_, [&](const auto& known) {
+  std::erase_if(dialers_, [&](const auto& known) {
     return std::find(endpoints.begin(), endpoints.end(), known.first) == endpoints.end();
   });
   endpoints_ = std::move(endpoints);
@@ -191,7 +192,9 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
 Status GrpcClient::TryOne(const std::string& endpoint, Connected connected,
                           const Deadline& deadline, const std::function<void()>& avoid, bool& sent,
                           const std::function<Status(const Attempt&)>& attempt) {
-  const Attempt here{TRY(ChannelFor(endpoint)), deadline, avoid};
+  const auto channel = TRY(DialerFor(endpoint))->channel();
+  if (!channel.ok()) return Annotate(channel.error(), endpoint);
+  const Attempt here{*channel, deadline, avoid};
   if (connected == Connected::kPending) {
     return Error{Code::kUnavailable, endpoint + ": no connection within the dial timeout"};
   }
@@ -206,28 +209,22 @@ Status GrpcClient::TryOne(const std::string& endpoint, Connected connected,
   return Annotate(done.error(), sent ? endpoint + kBroken : endpoint);
 }
 
-Result<std::shared_ptr<grpc::Channel>> GrpcClient::ChannelFor(const std::string& endpoint) {
+Result<std::shared_ptr<Dialer>> GrpcClient::DialerFor(const std::string& endpoint) {
   const MutexLock lock(mutex_);
-  auto& channel = channels_[endpoint];
-  if (channel == nullptr) {
-    auto made = MakeChannel(options_, endpoint);
-    if (!made.ok()) {
-      channels_.erase(endpoint);
-      return std::move(made).error();
-    }
-    channel = std::move(made).value();
-  }
-  return channel;
+  if (const auto known = dialers_.find(endpoint); known != dialers_.end()) return known->second;
+  const auto dialer = TRY(Dialer::Make(options_, endpoint));
+  dialers_.emplace(endpoint, dialer);
+  return dialer;
 }
 
-// TryOne reports an endpoint for which no channel can be made, if the call gets that far.
+// TryOne reports an endpoint for which no dialer can be made, if the call gets that far.
 Round GrpcClient::MakeRound(const std::vector<std::string>& endpoints, std::size_t preferred) {
-  std::vector<std::shared_ptr<grpc::Channel>> channels;
+  std::vector<std::shared_ptr<Dialer>> dialers;
   for (const std::string& endpoint : endpoints) {
-    auto channel = ChannelFor(endpoint);
-    channels.push_back(channel.ok() ? std::move(channel).value() : nullptr);
+    auto dialer = DialerFor(endpoint);
+    dialers.push_back(dialer.ok() ? std::move(dialer).value() : nullptr);
   }
-  return {std::move(channels), preferred};
+  return {std::move(dialers), preferred};
 }
 
 Status GrpcClient::CallOnce(const Attempt& attempt, const Method& method, const Metadata& metadata,
@@ -265,10 +262,16 @@ std::vector<Result<etcdserverpb::StatusResponse>> GrpcClient::StatusOfAll(
   const Metadata metadata = MakeMetadata(options);
   grpc::CompletionQueue queue;
   std::vector<std::unique_ptr<Question>> questions;
-  NoticeWhatArrived();
+  std::vector<Question*> unsent;
+  unsent.reserve(endpoints.size());
   for (const std::string& endpoint : endpoints) {
-    questions.push_back(std::make_unique<Question>(endpoint));
-    Ask(*questions.back(), deadline, metadata, queue);
+    unsent.push_back(questions.emplace_back(std::make_unique<Question>(endpoint)).get());
+  }
+  NoticeWhatArrived();
+  for (milliseconds pause{1};; pause = std::min(pause * 2, kAskPauseMax)) {
+    std::erase_if(unsent, [&](Question* each) { return Ask(*each, deadline, metadata, queue); });
+    if (unsent.empty()) break;
+    Pause(deadline.Left(pause));
   }
   Drain(queue);
   std::vector<Result<etcdserverpb::StatusResponse>> answers;
@@ -283,13 +286,18 @@ std::vector<Result<etcdserverpb::StatusResponse>> GrpcClient::StatusOfAll(
 }
 
 // The call waits while the connection is being made; if connecting is refused, the call fails.
-void GrpcClient::Ask(Question& question, const Deadline& deadline, const Metadata& metadata,
+bool GrpcClient::Ask(Question& question, const Deadline& deadline, const Metadata& metadata,
                      grpc::CompletionQueue& queue) {
-  const auto channel = ChannelFor(question.endpoint);
-  if (!channel.ok()) {
-    question.status = grpc::Status(grpc::StatusCode::INVALID_ARGUMENT, channel.error().message);
-    return;
-  }
+  const auto fail = [&question](const Error& error) {
+    question.status = grpc::Status(static_cast<grpc::StatusCode>(error.code), error.message);
+    return true;
+  };
+  const auto dialer = DialerFor(question.endpoint);
+  if (!dialer.ok()) return fail(dialer.error());
+  const bool settled = (*dialer)->AwaitAddresses(milliseconds(0));
+  if (!settled && !deadline.Passed()) return false;
+  const auto channel = (*dialer)->channel();
+  if (!channel.ok()) return fail(settled ? channel.error() : TimedOut(channel.error()));
   (*channel)->GetState(true);  // starts connecting if the channel is idle
   question.context.set_deadline(deadline.end());
   for (const auto& [key, value] : metadata) question.context.AddMetadata(key, value);
@@ -298,6 +306,7 @@ void GrpcClient::Ask(Question& question, const Deadline& deadline, const Metadat
       stub.PrepareUnaryCall(&question.context, kStatus.path, etcdserverpb::StatusRequest(), &queue);
   question.call->StartCall();
   question.call->Finish(&question.response, &question.status, &question);
+  return true;
 }
 
 Metadata GrpcClient::MakeMetadata(const CallOptions& options) {
@@ -341,7 +350,7 @@ Result<std::unique_ptr<Client>> MakeClient(Options options) {
     return Error{Code::kInvalidArgument,
                  "Username/Password and Token configurations are mutually exclusive"};
   }
-  for (const auto& endpoint : options.endpoints) TRY(MakeChannel(options, endpoint));
+  for (const auto& endpoint : options.endpoints) TRY(Dialer::Make(options, endpoint));
   return std::unique_ptr<Client>(std::make_unique<GrpcClient>(std::move(options)));
 }
 

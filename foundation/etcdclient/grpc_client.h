@@ -1,6 +1,6 @@
 // GrpcClient: the Client over gRPC: chooses endpoints, retries calls and keeps the token.
 //
-// Ownership: one channel for each endpoint, made when it is first needed and then kept.
+// Ownership: one dialer for each endpoint, made when it is first needed and then kept.
 // Thread: any. The mutex protects the tables and is never held during a call.
 #pragma once
 
@@ -36,7 +36,7 @@ class GrpcClient final : public Client {
   struct Attempt;
   struct Question;
 
-  Result<std::shared_ptr<grpc::Channel>> ChannelFor(const std::string& endpoint);
+  Result<std::shared_ptr<Dialer>> DialerFor(const std::string& endpoint);
   Round MakeRound(const std::vector<std::string>& endpoints, std::size_t preferred);
   // Runs `attempt` on one endpoint after another, until it succeeds or must not be tried again.
   Status TryEndpoints(const Method& method, const CallOptions& options,
@@ -49,8 +49,9 @@ class GrpcClient final : public Client {
   Status CallOnce(const Attempt& attempt, const Method& method, const Metadata& metadata,
                   const google::protobuf::MessageLite& request,
                   google::protobuf::MessageLite& response);
-  // Sends the question; its answer arrives in the queue.
-  void Ask(Question& question, const Deadline& deadline, const Metadata& metadata,
+  // Sends the question; its answer arrives in the queue. Returns false, and must be called again,
+  // while the endpoint's name is being resolved.
+  bool Ask(Question& question, const Deadline& deadline, const Metadata& metadata,
            grpc::CompletionQueue& queue);
   Metadata MakeMetadata(const CallOptions& options);
   // Gets a token from this endpoint. Ok, without a token, if authentication is switched off.
@@ -61,7 +62,7 @@ class GrpcClient final : public Client {
   const Options options_;
   mutable Mutex mutex_;
   std::vector<std::string> endpoints_ QUORATE_GUARDED_BY(mutex_);
-  std::map<std::string, std::shared_ptr<grpc::Channel>> channels_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<Dialer>> dialers_ QUORATE_GUARDED_BY(mutex_);
   std::string token_ QUORATE_GUARDED_BY(mutex_);  // from the options, or from the last login
   bool authentication_off_ QUORATE_GUARDED_BY(mutex_) = false;
   // The index of the endpoint to try first. Streams change it too, and may outlive the client.

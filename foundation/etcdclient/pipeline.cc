@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/dialer.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -91,8 +92,12 @@ Result<std::unique_ptr<Pipeline>> MakePipeline(const Options& options, int conne
   for (int i = 0; i < connections; ++i) {
     const auto& endpoint =
         options.endpoints[static_cast<std::size_t>(i) % options.endpoints.size()];
-    channels.push_back(TRY(MakeChannel(options, endpoint)));
-    if (AwaitConnection(*channels.back(), options.dial_timeout) != Connected::kYes) {
+    const auto dialer = TRY(Dialer::Make(options, endpoint));
+    const Connected connected = dialer->AwaitConnection(options.dial_timeout);
+    auto channel = dialer->channel();
+    if (!channel.ok()) return Annotate(std::move(channel).error(), endpoint);
+    channels.push_back(*std::move(channel));
+    if (connected != Connected::kYes) {
       return Error{Code::kUnavailable, endpoint + ": no connection within the dial timeout"};
     }
   }

@@ -1,7 +1,5 @@
 #include "foundation/etcdclient/round.h"
 
-#include <grpcpp/channel.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -16,18 +14,18 @@ constexpr std::chrono::milliseconds kPollInterval{10};
 
 }  // namespace
 
-Round::Round(std::vector<std::shared_ptr<grpc::Channel>> channels, std::size_t preferred)
-    : channels_(std::move(channels)) {
-  for (std::size_t i = 0; i < channels_.size(); ++i) {
-    left_.push_back((preferred + i) % channels_.size());
+Round::Round(std::vector<std::shared_ptr<Dialer>> dialers, std::size_t preferred)
+    : dialers_(std::move(dialers)) {
+  for (std::size_t i = 0; i < dialers_.size(); ++i) {
+    left_.push_back((preferred + i) % dialers_.size());
   }
 }
 
 Round::Choice Round::Await(std::chrono::milliseconds timeout) const {
   using std::chrono::milliseconds;
   if (left_.size() == 1) return Poll(timeout, /*avoids_last=*/false);
-  const std::shared_ptr<grpc::Channel>& last = channels_[left_.back()];
-  bool avoids_last = last != nullptr && last->GetState(false) == GRPC_CHANNEL_READY;
+  const std::shared_ptr<Dialer>& last = dialers_[left_.back()];
+  bool avoids_last = last != nullptr && last->IsConnected();
   const auto begin = std::chrono::steady_clock::now();
   for (milliseconds wait = std::min(timeout, kHeadStart);;) {
     const Choice choice = Poll(wait, avoids_last);
@@ -46,9 +44,9 @@ void Round::Remove(std::size_t index) {
 Round::Choice Round::Poll(std::chrono::milliseconds wait, bool avoids_last) const {
   std::optional<std::size_t> pending;
   for (const std::size_t index : left_) {
-    if (channels_[index] == nullptr || (avoids_last && pending && index == left_.back())) continue;
+    if (dialers_[index] == nullptr || (avoids_last && pending && index == left_.back())) continue;
     const Connected connected =
-        AwaitConnection(*channels_[index], pending ? std::chrono::milliseconds(0) : wait);
+        dialers_[index]->AwaitConnection(pending ? std::chrono::milliseconds(0) : wait);
     if (connected == Connected::kYes) return {index, connected};
     if (connected == Connected::kPending && !pending) pending = index;
   }

@@ -13,7 +13,7 @@
 #include <memory>
 #include <vector>
 
-#include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/dialer.h"
 
 namespace quorate::etcdclient {
 
@@ -24,9 +24,9 @@ class Round {
     Connected connected;
   };
 
-  // channels: one for each endpoint; null counts as refused. The order of preference begins at the
+  // dialers: one for each endpoint; null counts as refused. The order of preference begins at the
   // index `preferred`, and wraps around.
-  Round(std::vector<std::shared_ptr<grpc::Channel>> channels, std::size_t preferred);
+  Round(std::vector<std::shared_ptr<Dialer>> dialers, std::size_t preferred);
 
   bool empty() const { return left_.empty(); }
 
@@ -42,7 +42,7 @@ class Round {
   // passed over for such an endpoint if `avoids_last`.
   Choice Poll(std::chrono::milliseconds wait, bool avoids_last) const;
 
-  const std::vector<std::shared_ptr<grpc::Channel>> channels_;
+  const std::vector<std::shared_ptr<Dialer>> dialers_;
   std::vector<std::size_t> left_;  // in the order of preference
 };
 

@@ -160,7 +160,7 @@ class Sandbox:
             "POD_NETWORK_IP": self.ip,
             "POD_NETWORK_NAMES": str(self._cluster.state / "names"),
             "POD_NETWORK_DOMAIN": f".{self._namespace}.svc.cluster.local",
-            "GRPC_DNS_RESOLVER": "native",  # gRPC's own resolver does not call getaddrinfo
+            "GRPC_DNS_RESOLVER": "native",  # releases up to 0.6 do not call getaddrinfo without it
         }
         if SERVICE_ACCOUNT in mounts:
             variables["KUBECONFIG"] = str(self._write_kubeconfig(mounts[SERVICE_ACCOUNT]))

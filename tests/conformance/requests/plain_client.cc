@@ -6,13 +6,20 @@
 
 #include "foundation/base/check.h"
 #include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/dialer.h"
 
 namespace quorate::test {
 
 using google::protobuf::Message;
 
 struct PlainClient::Connection {
-  explicit Connection(std::shared_ptr<grpc::Channel> channel) : stub(std::move(channel)) {}
+  explicit Connection(const etcdclient::Options& options) : stub(MakeChannel(options)) {}
+
+  static std::shared_ptr<grpc::Channel> MakeChannel(const etcdclient::Options& options) {
+    const auto dialer = etcdclient::Dialer::Make(options, options.endpoints.front()).value();
+    dialer->AwaitAddresses(options.dial_timeout);
+    return dialer->channel().value();
+  }
 
   grpc::GenericStub stub;
   grpc::CompletionQueue queue;
@@ -26,9 +33,7 @@ struct PlainClient::Running {
 };
 
 PlainClient::PlainClient(const etcdclient::Options& options)
-    : timeout_(options.call_timeout),
-      connection_(std::make_unique<Connection>(
-          etcdclient::MakeChannel(options, options.endpoints.front()).value())) {}
+    : timeout_(options.call_timeout), connection_(std::make_unique<Connection>(options)) {}
 
 PlainClient::~PlainClient() {
   if (running_ != nullptr) running_->context.TryCancel();

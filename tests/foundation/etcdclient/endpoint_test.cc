@@ -14,20 +14,21 @@ std::string Parsed(std::string_view text, bool tls_without_scheme = false) {
 }
 
 TEST(EndpointTest, UnderstandsEveryFormUsersWrite) {
-  EXPECT_EQ(Parsed("127.0.0.1:2379"), "dns:///127.0.0.1:2379 plain host=127.0.0.1");
-  EXPECT_EQ(Parsed("127.0.0.1:2379", true), "dns:///127.0.0.1:2379 tls host=127.0.0.1");
-  EXPECT_EQ(Parsed("http://a.b:1", true), "dns:///a.b:1 plain host=a.b");
-  EXPECT_EQ(Parsed("https://a.b:2379/"), "dns:///a.b:2379 tls host=a.b");
-  EXPECT_EQ(Parsed("http://[::1]:2379"), "dns:///[::1]:2379 plain host=::1");
-  EXPECT_EQ(Parsed(":2379"), "dns:///127.0.0.1:2379 plain host=127.0.0.1");
-  EXPECT_EQ(Parsed("https://:2379"), "dns:///127.0.0.1:2379 tls host=127.0.0.1");
+  EXPECT_EQ(Parsed("127.0.0.1:2379"), "127.0.0.1:2379 plain host=127.0.0.1");
+  EXPECT_EQ(Parsed("127.0.0.1:2379", true), "127.0.0.1:2379 tls host=127.0.0.1");
+  EXPECT_EQ(Parsed("http://a.b:1", true), "a.b:1 plain host=a.b");
+  EXPECT_EQ(Parsed("https://a.b:2379/"), "a.b:2379 tls host=a.b");
+  EXPECT_EQ(Parsed("http://[::1]:2379"), "[::1]:2379 plain host=::1");
+  EXPECT_EQ(Parsed("http://[fe80::1%25lo]:1"), "[fe80::1%lo]:1 plain host=fe80::1%lo");
+  EXPECT_EQ(Parsed(":2379"), "127.0.0.1:2379 plain host=127.0.0.1");
+  EXPECT_EQ(Parsed("https://:2379"), "127.0.0.1:2379 tls host=127.0.0.1");
   EXPECT_EQ(Parsed("unix:///run/e.sock"), "unix:/run/e.sock plain host=");
   EXPECT_EQ(Parsed("unixs:///run/e.sock"), "unix:/run/e.sock tls host=");
 }
 
 TEST(EndpointTest, RefusesWhatItCannotDialAndQuotesIt) {
-  for (const char* text :
-       {"", "localhost", "http://localhost", "a:b", "::1:2379", "http://a:1/x", ":"}) {
+  for (const char* text : {"", "localhost", "http://localhost", "a:b", "::1:2379", "http://a:1/x",
+                           ":", "a:65536", "a:-1", "[]:1"}) {
     const auto endpoint = ParseEndpoint(text, false);
     ASSERT_FALSE(endpoint.ok()) << text;
     EXPECT_EQ(endpoint.error().code, Code::kInvalidArgument);
