@@ -199,6 +199,11 @@ Result<std::unique_ptr<storage::Backend>> ImportEtcdDirectory(
   TRY(RemoveMarker(disk, paths));
   log::Info("imported etcd's data",
             {{"index", imported->position.index}, {"rows", imported->rows}});
+  log::Warn(
+      "a start script that tests for member/snap/db will take this member for empty, because the "
+      "import removed that file; make it test for the directory member/store too, and back up with "
+      "`quoratectl snapshot save`",
+      {{"data-dir", options.data_dir}});
   for (const std::string& bucket : imported->ignored) {
     log::Warn("skipped an unknown bucket", {{"bucket", bucket}});
   }

@@ -2,6 +2,7 @@
 import itertools
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -38,6 +39,30 @@ class ImportTest(ChangingClusterTest):
             self.assert_etcd_refuses()
             self.assertIn("snapshot save --data-dir", (barrier / "README").read_text())
             self.ctl("verify", str(self.data(1)))
+
+    def test_the_import_warns_of_start_scripts_and_the_manuals_test_finds_the_data(self) -> None:
+        manual = (pathlib.Path(__file__).parents[4] / "docs/standalone/index.md").read_text()
+        condition = re.search(r"^if (.*member/store.*); then$", manual, re.MULTILINE)
+        assert condition, "the manual has no test for start scripts"
+
+        def has_data() -> bool:
+            return subprocess.run(["sh", "-c", condition[1]], env={"DATA_DIR": self.data(1)}, check=False).returncode == 0
+
+        self.stop(1)
+        self.assertTrue(has_data())
+        for _ in range(2):
+            self.serve(1)
+            self.stop(1)
+            self.assertTrue(has_data())
+            # Releases 0.5 and 0.6 would not start, and a copy would pass for a backup.
+            self.assertFalse((self.data(1) / "member/snap/db").exists())
+        warnings = [line for line in self.log().splitlines() if "start script" in line]
+        self.assertEqual(len(warnings), 1)
+        self.assertRegex(warnings[0], '"level":"warn".*member/snap/db.*member/store')
+        shutil.rmtree(self.data(1))
+        self.assertFalse(has_data())
+        self.serve(1)
+        self.assertTrue(has_data())
 
     def test_a_start_script_may_defragment_the_directory(self) -> None:
         self.stop(1)
