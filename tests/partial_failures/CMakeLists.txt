@@ -12,6 +12,12 @@ add_test(NAME partial_failures.matrix_sample COMMAND ${CMAKE_CURRENT_SOURCE_DIR}
 set_tests_properties(partial_failures.matrix_sample PROPERTIES LABELS chaos TIMEOUT 1800
   COST 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 
+# The planned restarts that differ most. No write may fail in them.
+add_test(NAME partial_failures.matrix_restarts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --matrix --allow-elections
+  --clients go-writer restart leader-restart-tls)
+set_tests_properties(partial_failures.matrix_restarts PROPERTIES LABELS chaos TIMEOUT 1800
+  COST 120 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
+
 add_test(NAME partial_failures.matrix_verdict COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} test -count=1 -vet=off -trimpath
   -gcflags=all=-dwarf=false .)
 add_test(NAME partial_failures.cgroups COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR}/cluster test -v -count=1 -vet=off -trimpath

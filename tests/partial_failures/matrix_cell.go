@@ -23,6 +23,7 @@ const (
 	assetIdleWatch asset = "idle watch" // which has had no event since before the last compaction
 	assetCalls     asset = "calls"      // all that it begins during the fault and after it
 	assetLongCall  asset = "long call"  // a list whose deadline outlasts the fault
+	assetWrites    asset = "writes"     // at a fixed rate; the failures are counted
 	assetRecovery  asset = "recovery"   // successful calls after the fault
 	assetLists     asset = "slow lists"
 	assetSnapshot  asset = "slow snapshot"
@@ -30,7 +31,7 @@ const (
 
 var assets = []asset{
 	assetLease, assetLock, assetQueue, assetWatch, assetIdleWatch, assetCalls, assetLongCall, assetRecovery,
-	assetLists, assetSnapshot,
+	assetWrites, assetLists, assetSnapshot,
 }
 
 // losses has the evidence for each time that an asset was lost.

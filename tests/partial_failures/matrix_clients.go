@@ -35,6 +35,7 @@ var crowd = &matrixClient{name: "crowd", assets: []asset{assetLists, assetSnapsh
 
 var matrixClients = []*matrixClient{
 	{name: "go", assets: withQueue, start: startGoClient},
+	{name: "go-writer", assets: []asset{assetWrites}, start: startGoWriter},
 	{name: "go-leases", assets: []asset{assetLease}, start: startGoLeases, runsIn: func(f fault) bool { return f.hitsLeader }},
 	{
 		name: "go-lock-retry", assets: []asset{assetQueue}, start: startGoLockRetry, releaseDelay: 8 * time.Second,

@@ -28,7 +28,8 @@ type fault struct {
 	secure      bool
 	largeLists  bool // the store has 25 MB, and the clients list 500 kB
 	long        bool // the clients call half as often
-	startsLate  bool // inject begins the long calls
+	restarts    bool // no write of go-writer may fail, and inject begins the long calls
+	onlyGo      bool // only the clients with etcd's Go library run
 }
 
 var faults = []fault{
@@ -48,7 +49,8 @@ var faults = []fault{
 	},
 	cutOne,
 	{name: "cut-all", description: "all peer links are cut for 25 s", inject: cutAll, relays: true, long: true, hitsAll: true},
-	{name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget, startsLate: true},
+	restartFollower,
+	restartLeader,
 	{
 		name:        "slow-reader",
 		description: "another client reads a JSON list of 25 MB at 500 kB/s, for 25 s",
@@ -62,7 +64,26 @@ var faults = []fault{
 	{name: "large-event", description: "all clients and 2,000 other watchers get an event of 100 kB", inject: sendLargeEvent},
 	secured(stall(6 * time.Second)),
 	secured(cutOne),
+	withOnlyGo(secured(restartFollower)),
+	secured(restartLeader),
 }
+
+var (
+	restartFollower = fault{
+		name: "restart", description: "the member gets SIGTERM, and starts 2 s after its exit", inject: restartTarget, restarts: true,
+	}
+	restartLeader = withOnlyGo(fault{
+		name: "leader-restart", description: "the member is the leader, gets SIGTERM, and starts 2 s after its exit",
+		inject: restartTarget, restarts: true, hitsLeader: true,
+	})
+)
+
+func withOnlyGo(f fault) fault {
+	f.onlyGo = true
+	return f
+}
+
+func (f fault) stallsOrCuts() bool { return f.disk == cluster.DelayedDisk || f.relays }
 
 // A member that refused every attempt would use up the Go client's 100 retries in about 35 s.
 var cutOne = fault{
@@ -70,7 +91,10 @@ var cutOne = fault{
 }
 
 func (f fault) selectClients(clients []*matrixClient) []*matrixClient {
-	return slices.DeleteFunc(slices.Clone(clients), func(c *matrixClient) bool { return c.runsIn != nil && !c.runsIn(f) })
+	return slices.DeleteFunc(slices.Clone(clients), func(c *matrixClient) bool {
+		inProcess := c.install == nil
+		return (c.runsIn != nil && !c.runsIn(f)) || (f.onlyGo && !inProcess)
+	})
 }
 
 func stall(length time.Duration) fault {
@@ -122,12 +146,9 @@ func cutAll(m *matrixRun) error {
 }
 
 // The downtime is longer than the pause between calls, so at least one call finds no server.
-// The long calls begin with it: etcd serves its open connections for 7 s after the signal, and Quorate does not.
 func restartTarget(m *matrixRun) error {
-	return m.target.Restart(m.ctx, func() {
-		m.beginLongCalls()
-		sleep(m.ctx, 2*time.Second)
-	})
+	m.beginLongCalls()
+	return m.target.Restart(m.ctx, func() { sleep(m.ctx, 2*time.Second) })
 }
 
 func readSlowly(m *matrixRun) error {

@@ -50,7 +50,7 @@ func (m *matrixRun) judgeCell(c *cell, revision int64) error {
 		assetIdleWatch: c.idleAfter.Load,
 		assetRecovery:  c.pollCalls,
 	}
-	for _, a := range []asset{assetLongCall, assetLists, assetSnapshot} {
+	for _, a := range []asset{assetLongCall, assetWrites, assetLists, assetSnapshot} {
 		undecided[a] = func() bool { return c.hasEnded(a) }
 	}
 	for len(undecided) > 0 {

@@ -39,6 +39,9 @@ type matrixRun struct {
 func (m *matrixRun) asScenario() scenario {
 	s := scenario{name: m.fault.name, members: 3, relays: m.fault.relays, measure: []step{m.measure}}
 	s.disk = cmp.Or(m.fault.disk, cluster.SmallDisk) // tmpfs has no stalls of its own
+	if m.fault.restarts {
+		s.roundTrip = restartRoundTrip
+	}
 	page := []step{fillWith(pagePrefix, 10, 100, 10)}
 	if m.fault.largeLists {
 		page = []step{fill(pagePrefix, pageBytes), fill(listPrefix, 25*MB)}
@@ -246,7 +249,7 @@ func (m *matrixRun) injectFault() error {
 			}
 		}
 	})
-	if !m.fault.startsLate {
+	if !m.fault.restarts {
 		m.greedy.Go(func() { // between the first two calls
 			sleep(m.greedy.ctx, 1800*time.Millisecond)
 			m.beginLongCalls()

@@ -41,8 +41,25 @@ func (c comparison) keptBy(client *matrixClient, way route, a asset) string {
 	return ""
 }
 
+// findStricter names what the loss of the asset is worse than, and is empty if the loss is allowed.
+func (c comparison) findStricter(client *matrixClient, way route, a asset) string {
+	control := c.keptBy(client, way, a)
+	if a != assetWrites {
+		return control
+	}
+	quorate, etcd := c.losses(client, way)
+	failed := len(etcd[a])
+	if control != "" {
+		failed = 0
+	}
+	if allowed := c.fault.allowedFailedWrites(failed); len(quorate[a]) > allowed {
+		return fmt.Sprintf("the limit of %d failed writes", allowed)
+	}
+	return ""
+}
+
 func (c comparison) excuse(cell string, a asset) (reason string, found bool) {
-	if (a == assetCalls || a == assetLongCall) && c.quorate.Election && *allowElections {
+	if (a == assetCalls || a == assetLongCall || a == assetWrites) && c.quorate.Election && *allowElections {
 		return "an election fails the calls in flight", true
 	}
 	return findException(c.fault.name, cell, a, c.quorate.Cells[cell][a])
@@ -60,7 +77,7 @@ func (c comparison) check() error {
 				return fmt.Errorf("%s has losses on etcd without a fault: %v", name, etcd)
 			}
 			for _, a := range quorate.without(nil) {
-				control := c.keptBy(client, way, a)
+				control := c.findStricter(client, way, a)
 				if control == "" {
 					continue
 				}
@@ -91,7 +108,7 @@ func describe(evidence []string) string {
 
 var assetLetters = map[asset]string{
 	assetLease: "L", assetLock: "K", assetQueue: "Q", assetWatch: "W", assetIdleWatch: "I", assetCalls: "C",
-	assetLongCall: "D", assetRecovery: "R", assetLists: "P", assetSnapshot: "S",
+	assetLongCall: "D", assetRecovery: "R", assetWrites: "F", assetLists: "P", assetSnapshot: "S",
 }
 
 func (l losses) letters() (text string) {
@@ -110,6 +127,25 @@ func (c comparison) hasLosses() bool {
 		}
 	}
 	return false
+}
+
+// summarize returns a cell's entry in the table. The order is positive if Quorate is worse, and negative if it is better.
+func (c comparison) summarize(client *matrixClient, quorate, etcd losses) (text string, order int) {
+	if slices.Contains(client.assets, assetWrites) {
+		ours, theirs := len(quorate[assetWrites]), len(etcd[assetWrites])
+		if ours > c.fault.allowedFailedWrites(theirs) {
+			order = 1
+		} else if theirs > c.fault.allowedFailedWrites(ours) {
+			order = -1
+		}
+		return fmt.Sprint(ours, " / ", theirs), order
+	}
+	if len(quorate.without(etcd)) > 0 {
+		order = 1
+	} else if len(etcd) > len(quorate) {
+		order = -1
+	}
+	return quorate.letters() + " / " + etcd.letters(), order
 }
 
 // printMatrix prints the table of the manual. Faults without any loss get no column.
@@ -131,7 +167,7 @@ func printMatrix(clients []*matrixClient, comparisons []comparison) {
 		return
 	}
 	fmt.Print("\nLost on Quorate / on etcd: L lease, K lock, Q queue, W watch, I idle watch, C calls, " +
-		"D long call, R recovery, P slow lists, S slow snapshot.\n\n")
+		"D long call, R recovery, P slow lists, S slow snapshot; a number counts failed writes.\n\n")
 	fmt.Printf("%s\n|%s\n", header, strings.Repeat("---|", len(columns)+2))
 	worse, better := 0, 0
 	for _, client := range clients {
@@ -146,11 +182,11 @@ func printMatrix(clients []*matrixClient, comparisons []comparison) {
 					continue
 				}
 				quorate, etcd := c.losses(client, way)
-				text := quorate.letters() + " / " + etcd.letters()
-				if len(quorate.without(etcd)) > 0 {
+				text, order := c.summarize(client, quorate, etcd)
+				if order > 0 {
 					text = "**" + text + "**"
 					worse++
-				} else if len(etcd) > len(quorate) {
+				} else if order < 0 {
 					better++
 				}
 				fmt.Printf(" %s |", text)

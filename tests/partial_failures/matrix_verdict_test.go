@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -61,6 +62,39 @@ func TestAnExceptionExcusesOnlyTheLossThatItNames(t *testing.T) {
 	} {
 		if passes(t, "etcdctl", lost, nil, "") {
 			t.Errorf("%v is excused", lost)
+		}
+	}
+}
+
+func TestFailedWritesAreCountedAndARestartMayFailNone(t *testing.T) {
+	clients, err := selectByName(matrixClients, []string{"go-writer"}, clientName)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result := func(failed int) *matrixResult {
+		lost := losses{}
+		if failed > 0 {
+			lost[assetWrites] = slices.Repeat([]string{timedOut}, failed)
+		}
+		return &matrixResult{Cells: map[string]losses{"go-writer-all": lost}}
+	}
+	for _, c := range []struct {
+		fault         fault
+		quorate, etcd int
+		passes        bool
+	}{
+		{restartFollower, 0, 0, true},
+		{restartFollower, 1, 0, false},
+		{secured(restartLeader), 0, 6, true},
+		{secured(restartLeader), 1, 6, false},
+		{cutOne, 40, 0, true},
+		{cutOne, 41, 0, false},
+		{cutOne, 290, 200, true},
+		{cutOne, 291, 200, false},
+		{faults[0], 1, 0, false},
+	} {
+		if err := (comparison{c.fault, clients, result(c.etcd), result(c.quorate), nil}).check(); (err == nil) != c.passes {
+			t.Errorf("wrong verdict for %d failed writes in %s, and %d on etcd", c.quorate, c.fault.name, c.etcd)
 		}
 	}
 }
