@@ -4,7 +4,8 @@
 # Usage: tests/run.sh [--default] [--extended] [--no-e2e] [--label LABEL]... [--pods containers|processes] [--ci]
 #        tests/run.sh --slow [--list] [PART...]
 #
-#   --default       the unit tests of every library, and one end-to-end test. This tier runs unless you name another.
+#   --default       the unit tests of every library, a rolling update under kube-apiserver, and one end-to-end test of the
+#                   operator. This tier runs unless you name another.
 #   --extended      the rest of what CI runs: linters, conformance with etcd, simulations, chaos, the kubectl plugin and
 #                   more end-to-end tests. Give both options to run both tiers with one build, as .ci/run does.
 #   --no-e2e        leaves out the end-to-end tests, which start a local Kubernetes

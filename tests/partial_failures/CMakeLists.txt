@@ -18,8 +18,12 @@ add_test(NAME partial_failures.matrix_restarts COMMAND ${CMAKE_CURRENT_SOURCE_DI
 set_tests_properties(partial_failures.matrix_restarts PROPERTIES LABELS chaos TIMEOUT 1800
   COST 120 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 
+add_test(NAME partial_failures.rolling_update COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rolling/run)
+set_tests_properties(partial_failures.rolling_update PROPERTIES LABELS "chaos;default" TIMEOUT 1800
+  COST 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
+
 add_test(NAME partial_failures.matrix_verdict COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR} test -count=1 -vet=off -trimpath
-  -gcflags=all=-dwarf=false .)
+  -gcflags=all=-dwarf=false . ./rolling)
 add_test(NAME partial_failures.cgroups COMMAND go -C ${CMAKE_CURRENT_SOURCE_DIR}/cluster test -v -count=1 -vet=off -trimpath
   -gcflags=all=-dwarf=false cgroup.go cgroup_test.go)
 set_tests_properties(partial_failures.matrix_verdict partial_failures.cgroups PROPERTIES LABELS chaos TIMEOUT 600

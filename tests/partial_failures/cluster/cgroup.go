@@ -94,6 +94,9 @@ func (c *Cgroups) child(name string) string {
 
 // create makes a cgroup with a memory limit and, like a pod's, without swap.
 func (c *Cgroups) create(name string, limitBytes int64) (cgroup, error) {
+	if c == nil {
+		return cgroup{}, nil
+	}
 	group := cgroup{dir: c.child(name), v2: c.v2}
 	if err := os.Mkdir(group.dir, 0o755); err != nil {
 		return cgroup{}, err
@@ -111,6 +114,7 @@ func (c *Cgroups) create(name string, limitBytes int64) (cgroup, error) {
 	return group, nil
 }
 
+// The zero cgroup stands for none.
 type cgroup struct {
 	dir string
 	v2  bool
@@ -139,7 +143,20 @@ func readCounter(dir, file, name string) (value int64) {
 	return value
 }
 
-func (g cgroup) remove() error { return os.Remove(g.dir) }
+func (g cgroup) remove() error {
+	if g.dir == "" {
+		return nil
+	}
+	return os.Remove(g.dir)
+}
+
+// wrap returns a command that joins the cgroup before the program starts, because the server reads its limit once.
+func (g cgroup) wrap(command []string) []string {
+	if g.dir == "" {
+		return command
+	}
+	return append([]string{"sh", "-c", `echo $$ >"$0" && exec "$@"`, filepath.Join(g.dir, "cgroup.procs")}, command...)
+}
 
 // readWords returns nothing for a file that cannot be read.
 func readWords(dir, name string) []string {

@@ -26,8 +26,8 @@ type Options struct {
 	Disk        DiskKind
 	FaultyLinks bool          // see Cluster.Link
 	RoundTrip   time.Duration // that the relays add
-	Cgroups     *Cgroups
-	OnExit      func(error) // called from any goroutine when a member exits unexpectedly
+	Cgroups     *Cgroups      // nil: no memory limit, which with a PlainDisk needs no privileges
+	OnExit      func(error)   // called from any goroutine when a member exits unexpectedly
 }
 
 type Cluster struct {

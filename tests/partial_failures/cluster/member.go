@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -29,6 +28,7 @@ type Member struct {
 	process   *os.Process
 	pid       atomic.Int64
 	exited    chan struct{}
+	exitState *os.ProcessState // valid once exited is closed
 	stopping  atomic.Bool
 	peakBytes atomic.Int64
 	peakRSS   atomic.Int64
@@ -40,9 +40,8 @@ func (m *Member) start() error {
 		return err
 	}
 	defer log.Close()
-	// The process joins its cgroup before the server starts, because the server reads its limit once.
-	shell := []string{"-c", `echo $$ >"$0" && exec "$@"`, filepath.Join(m.cgroup.dir, "cgroup.procs")}
-	cmd := exec.Command("sh", append(shell, m.command...)...)
+	command := m.cgroup.wrap(m.command)
+	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Env = append(os.Environ(), m.environment...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
@@ -60,6 +59,7 @@ func (m *Member) start() error {
 func (m *Member) awaitExit(cmd *exec.Cmd, exited chan<- struct{}) {
 	defer close(exited)
 	_ = cmd.Wait() // ProcessState has the result
+	m.exitState = cmd.ProcessState
 	if m.cgroup.oomKills() > 0 {
 		m.onExit(fmt.Errorf("%s was OOM-killed", m.Name))
 	} else if !m.stopping.Load() {
@@ -94,9 +94,23 @@ func (m *Member) stop(ctx context.Context, signal os.Signal) error {
 	}
 }
 
-// Restart stops the member with SIGTERM, and starts it with the same data and limit. It does not wait until it serves.
-func (m *Member) Restart(ctx context.Context, whileDown func()) error {
+// Stop sends SIGTERM and waits for the exit. A crash is an error. etcd exits by raising the signal again.
+func (m *Member) Stop(ctx context.Context) error {
 	if err := m.stop(ctx, syscall.SIGTERM); err != nil {
+		return err
+	}
+	if !m.exitState.Success() && m.exitState.Sys().(syscall.WaitStatus).Signal() != syscall.SIGTERM {
+		return fmt.Errorf("stop %s: %v", m.Name, m.exitState)
+	}
+	return nil
+}
+
+// AddFlags takes effect at the next start.
+func (m *Member) AddFlags(flags ...string) { m.command = append(m.command, flags...) }
+
+// Restart stops the member, and starts it with the same data and limit. It does not wait until it serves.
+func (m *Member) Restart(ctx context.Context, whileDown func()) error {
+	if err := m.Stop(ctx); err != nil {
 		return err
 	}
 	whileDown()
