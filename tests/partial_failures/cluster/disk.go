@@ -34,7 +34,7 @@ type Disk struct {
 	server               *fuse.Server
 	files                sync.Map // the node IDs of all that were opened
 	syncDelay, readDelay atomic.Int64
-	WaitingReads         atomic.Int64
+	Reads, WaitingReads  atomic.Int64
 }
 
 func mountDisk(dir string, kind DiskKind) (d *Disk, err error) {
@@ -138,6 +138,7 @@ func (d *Disk) Fsync(<-chan struct{}, *fuse.FsyncIn) fuse.Status {
 }
 
 func (d *Disk) Read(cancel <-chan struct{}, in *fuse.ReadIn, buffer []byte) (fuse.ReadResult, fuse.Status) {
+	d.Reads.Add(1)
 	d.WaitingReads.Add(1)
 	await(&d.readDelay)
 	d.WaitingReads.Add(-1)
