@@ -56,20 +56,24 @@ func (w *steadyWriter) run(m *matrixRun) {
 	if m.fault.restarts {
 		interval, limit = restartWriteInterval, restartWritesInFlight
 	}
+	timeout := callTimeout
+	if m.fault.restarts && w.cell.route == oneEndpoint {
+		timeout = longTimeout // the downtime and gRPC's backoff add up to 15 s on a busy machine
+	}
 	count := 0
 	for due := time.Now(); m.greedy.ctx.Err() == nil; sleep(m.greedy.ctx, time.Until(due)) {
 		if due = due.Add(interval); w.inFlight.Load() < limit {
 			count++
 			w.inFlight.Add(1)
 			w.cell.begin(assetWrites)
-			go w.write(m.quiet.ctx)
+			go w.write(m.quiet.ctx, timeout)
 		}
 	}
 	w.cell.logf("%d writes have begun", count)
 }
 
-func (w *steadyWriter) write(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+func (w *steadyWriter) write(ctx context.Context, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	response, err := w.client.Put(ctx, "/writes/"+w.cell.name, "value")
 	if err == nil && response.Header.MemberId == w.targetID {
