@@ -119,6 +119,7 @@ struct Server::Impl {
   std::unique_ptr<NodeLoop> node_loop;
   std::unique_ptr<duties::Publication> publication;
   std::atomic<bool> serves_clients = false;
+  bool is_stop_planned = false;  // otherwise its data may be wrong, so it must serve no longer
   bool stopped = false;
 };
 
@@ -418,7 +419,7 @@ void Server::Impl::Stop(bool flush) {
   if (ports != nullptr) {
     if (client_api != nullptr) client_api->fitness_monitor().Stop();
     ports->CloseClients();
-    ports->FinishCalls();
+    if (is_stop_planned) ports->FinishCalls();
     StopNode();
     EndConnections();
     CloseData(flush);
@@ -484,6 +485,7 @@ std::optional<guard::ExitReason> Server::Start() {
 guard::ExitReason Server::Wait() {
   guard::ExitReason ending = impl_->termination.Wait();
   if (signal() == SIGTERM) impl_->ServeOn();
+  impl_->is_stop_planned = ending.code == ExitCode::kOk && !impl_->termination.HasEnded();
   // The last flush only shortens the next start. On a full disk it would fail, and it can abort the
   // process: queued behind other atomic flushes, it can leave one of them a column family without
   // memtables, which RocksDB 7.8 asserts against when it rolls that flush back.

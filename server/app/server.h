@@ -7,8 +7,8 @@
 //
 // Stop ends the parts in this order, each while those that it needs are still there:
 //
-//   1. The listeners for clients and metrics. Clients get a GOAWAY, and their running calls finish.
-//      Streams stay open.
+//   1. The listeners for clients and metrics. After a signal, clients get a GOAWAY, and their
+//      running calls finish. Streams stay open.
 //   2. The duties and guards, so that this member proposes nothing by itself any more.
 //   3. The node. A leader hands leadership over, for which it needs the other members. Then every
 //      client that still waits gets an error.

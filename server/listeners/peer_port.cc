@@ -107,11 +107,12 @@ void Lease(const api::Context& context, const ExchangePtr& exchange, const Lease
   });
 }
 
-void RenewalBatch(const api::Context& context, const ExchangePtr& exchange) {
+template <typename Answer>
+void LeaseWithQuery(const api::Context& context, const ExchangePtr& exchange, Answer answer) {
   Lease(context, exchange,
-        [query = std::string(exchange->request().query())](
+        [answer, query = std::string(exchange->request().query())](
             const api::Context& leader, std::string_view body, api::PeerAnswer done) {
-          api::AnswerPeerRenewalBatch(leader, query, body, std::move(done));
+          answer(leader, query, body, std::move(done));
         });
 }
 
@@ -224,8 +225,10 @@ http::HttpServer::Handler MakePeerHandler(const api::Context& context, peer::Tra
     if (path == "/members/hashkv") return AnswerHashKv(context, exchange);
     if (path.starts_with(kPromote)) return Promote(context, exchange, path.substr(kPromote.size()));
     if (path == "/leases") return Lease(context, exchange, api::AnswerPeerKeepAlive);
-    if (path == api::kRenewalBatchPath) return RenewalBatch(context, exchange);
-    if (path == "/leases/internal") return Lease(context, exchange, api::AnswerPeerTimeToLive);
+    if (path == api::kRenewalBatchPath)
+      return LeaseWithQuery(context, exchange, api::AnswerPeerRenewalBatch);
+    if (path == "/leases/internal")
+      return LeaseWithQuery(context, exchange, api::AnswerPeerTimeToLive);
     if (path == "/version") return Version(context, exchange);
     if (path == "/downgrade/enabled") return DowngradeEnabled(context, exchange);
     RespondText(context, exchange, 404, "404 page not found");

@@ -84,7 +84,7 @@ class Ports {
   // stay open. REQUIRES: CloseClients().
   void FinishCalls();
   // Ends the streams, and closes the connections when the last responses have gone out. REQUIRES:
-  // FinishCalls().
+  // CloseClients().
   void DrainClients();
   // Closes the listeners for members, and their connections. Stop the peer transport before,
   // because its streams do not end by themselves.

@@ -11,8 +11,10 @@ namespace quorate::server::statemachine {
 namespace {
 
 constexpr std::size_t kEntriesAheadMax = 256;
-constexpr std::size_t kReadsAheadMax = 128;
-constexpr std::size_t kBytesAheadMax = std::size_t{4} << 20U;
+constexpr std::size_t kReadsAheadMax = 64;
+constexpr std::size_t kBytesAheadMax = std::size_t{2} << 20U;
+// The last entry that is scanned may go beyond those limits, up to this one.
+constexpr std::size_t kPrefetchedBytesMax = std::size_t{16} << 20U;
 constexpr int kNestedTxnsMax = 4;
 
 }  // namespace
@@ -21,8 +23,7 @@ bool Prefetcher::Step(std::span<const raft::Entry> next) {
   const LogIndex first = next.front().index;
   if (scanned_ < first) ScanEntry(next.front());
   const std::size_t end = std::min(next.size(), kEntriesAheadMax);
-  for (std::size_t i = scanned_.value - first.value + 1;
-       i < end && !reads_.empty() && reads_.size() < kReadsAheadMax / 2 && HasRoom(); ++i) {
+  for (std::size_t i = scanned_.value - first.value + 1; i < end && ShouldLookAhead(); ++i) {
     ScanEntry(next[i]);
   }
   mvcc::ReadBudget budget(mvcc::ReadBudget::kSlice, readers_);
@@ -45,8 +46,9 @@ void Prefetcher::Clear() {
   waits_ = false;
 }
 
-bool Prefetcher::HasRoom() const {
-  return !reader_ || (reads_.size() < kReadsAheadMax && reader_->untaken_bytes() < kBytesAheadMax);
+bool Prefetcher::ShouldLookAhead() const {
+  return reader_ && !reads_.empty() && reads_.size() < kReadsAheadMax &&
+         reader_->untaken_bytes() < kBytesAheadMax;
 }
 
 void Prefetcher::ScanEntry(const raft::Entry& entry) {
@@ -54,7 +56,7 @@ void Prefetcher::ScanEntry(const raft::Entry& entry) {
   if (entry.type != raft::EntryType::kNormal) return;
   for (fields::Reader request(entry.data.view()); request.Next();) {
     const auto field = static_cast<apply::RequestField>(request.field());
-    if (field == apply::RequestField::kPut) ScanPut(request.text());
+    if (field == apply::RequestField::kPut) ScanPut(request.text(), /*in_txn=*/false);
     if (field == apply::RequestField::kDeleteRange) ScanDeletion(request.text());
     if (field == apply::RequestField::kTxn) ScanTxn(request.text(), 0);
   }
@@ -76,16 +78,19 @@ void Prefetcher::ScanOperation(std::string_view operation, int depth) {
   using etcdserverpb::RequestOp;
   fields::Reader request(operation);
   if (!request.Next()) return;
-  if (request.field() == RequestOp::kRequestPutFieldNumber) ScanPut(request.text());
+  if (request.field() == RequestOp::kRequestPutFieldNumber)
+    ScanPut(request.text(), /*in_txn=*/true);
   if (request.field() == RequestOp::kRequestDeleteRangeFieldNumber) ScanDeletion(request.text());
   if (request.field() == RequestOp::kRequestTxnFieldNumber && depth < kNestedTxnsMax)
     ScanTxn(request.text(), depth + 1);
 }
 
-void Prefetcher::ScanPut(std::string_view put) {
+// The response to a transaction reads its previous values later, on one member.
+void Prefetcher::ScanPut(std::string_view put, bool in_txn) {
   const auto request = apply::DecodePut(put);
   if (!request) return;
-  const bool is_needed = request->prev_kv || request->ignore_value || request->ignore_lease;
+  const bool is_needed =
+      (request->prev_kv && !in_txn) || request->ignore_value || request->ignore_lease;
   if (is_needed || hub_.WantsPrevious(request->key, /*deleted=*/false))
     Read(request->key, is_needed);
 }
@@ -104,7 +109,7 @@ void Prefetcher::ScanDeletion(std::string_view deletion) {
 // for the cache at least gets into the kernel's.
 void Prefetcher::Read(std::string_view key, bool is_needed_to_apply) {
   const std::optional<mvcc::KeyState> state = store_.FindUncached(key);
-  if (!state || !HasRoom()) return;
+  if (!state || (reader_ && reader_->untaken_bytes() >= kPrefetchedBytesMax)) return;
   if (!is_needed_to_apply && !store_.CanCache(key.size() + state->stamp.value_bytes())) return;
   if (!reader_) reader_.emplace(store_, mvcc::RecordReader::Options{.fills_cache = true});
   mvcc::ReadBudget budget(mvcc::ReadBudget::kSlice, readers_);

@@ -35,11 +35,11 @@ class Prefetcher {
   void Clear();
 
  private:
-  bool HasRoom() const;
+  bool ShouldLookAhead() const;
   void ScanEntry(const raft::Entry& entry);
   void ScanTxn(std::string_view txn, int depth);
   void ScanOperation(std::string_view operation, int depth);
-  void ScanPut(std::string_view put);
+  void ScanPut(std::string_view put, bool in_txn);
   void ScanDeletion(std::string_view deletion);
   void Read(std::string_view key, bool is_needed_to_apply);
 

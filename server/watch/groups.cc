@@ -34,12 +34,12 @@ bool Groups::Join(Watcher& watcher, Sink& sink, std::vector<Watcher*>& touched) 
     return false;
   }
   synced_.Remove(&watcher);
-  watcher.events.clear();
   watcher.heard = true;
   watcher.group = &group;
   watcher.slot = group.members.size();
   group.members.push_back(&watcher);
   group.fan_out->Add(sink, watcher);
+  watcher.events.clear();
   return true;
 }
 

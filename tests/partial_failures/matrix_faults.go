@@ -145,9 +145,18 @@ func cutAll(m *matrixRun) error {
 	return m.wait(25 * time.Second)
 }
 
-// The downtime is longer than the pause between calls, so at least one call finds no server.
+// Clients in other processes need a moment to send their long calls. The target is frozen meanwhile, so that it gets
+// them together with the signal. The downtime is longer than the pause between calls, so one call finds no server.
 func restartTarget(m *matrixRun) error {
-	m.beginLongCalls()
+	if m.fault.onlyGo {
+		m.beginLongCalls()
+	} else {
+		if err := m.target.Freeze(); err != nil {
+			return err
+		}
+		m.beginLongCalls()
+		sleep(m.ctx, 800*time.Millisecond)
+	}
 	return m.target.Restart(m.ctx, func() { sleep(m.ctx, 2*time.Second) })
 }
 

@@ -41,24 +41,6 @@ void RenewConfirmed(const State& state, const std::vector<LeaseId>& leases,
                              });
 }
 
-// Whether a linearizable read could run now. The status is exact at the start of a turn, when
-// posted tasks run. An entry that is committed but not applied may revoke the lease or change the
-// voters.
-bool IsConfirmedByFollower(const State& state, std::string_view query) {
-  if (query.empty()) return false;
-  const node::RaftStatus status = state.node->status();
-  if (status.leader != status.self || status.applied != status.committed) return false;
-  std::size_t voters = 0;
-  std::size_t confirming = 0;
-  for (const node::RaftStatus::Progress& peer : status.progress) {
-    if (peer.learner) continue;
-    ++voters;
-    if (peer.member == status.self || query == FollowerQuery(peer.member, status.term))
-      ++confirming;
-  }
-  return 2 * confirming > voters;
-}
-
 void RenewOneForPeer(const State& state, LeaseId lease, const PeerAnswer& done) {
   RenewAsLeader(state, {lease}, [&state, lease, done](const RenewedTtls& ttls) {
     if (!ttls.ok()) return done(ttls.error());
@@ -78,6 +60,23 @@ void RenewOneForPeer(const State& state, LeaseId lease, const PeerAnswer& done) 
 
 std::string FollowerQuery(MemberId follower, Term term) {
   return "follower=" + ToHex(follower.value) + "&term=" + std::to_string(term.value);
+}
+
+// The status is exact at the start of a turn, when posted tasks run. An entry that is committed but
+// not applied may revoke the lease or change the voters.
+bool IsConfirmedByFollower(const State& state, std::string_view query) {
+  if (query.empty()) return false;
+  const node::RaftStatus status = state.node->status();
+  if (status.leader != status.self || status.applied != status.committed) return false;
+  std::size_t voters = 0;
+  std::size_t confirming = 0;
+  for (const node::RaftStatus::Progress& peer : status.progress) {
+    if (peer.learner) continue;
+    ++voters;
+    if (peer.member == status.self || query == FollowerQuery(peer.member, status.term))
+      ++confirming;
+  }
+  return 2 * confirming > voters;
 }
 
 void RenewAsLeader(const State& state, std::vector<LeaseId> leases,

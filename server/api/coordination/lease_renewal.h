@@ -40,6 +40,8 @@ inline constexpr auto kRenewalRetryInterval = std::chrono::milliseconds(100);
 
 // "follower=8e9e05c52164694d&term=5". The term must be read after the renewals have arrived.
 std::string FollowerQuery(MemberId follower, Term term);
+// Whether the query replaces the round of a linearizable read. Call it from a posted task.
+bool IsConfirmedByFollower(const State& state, std::string_view query);
 
 // For each lease its TTL in seconds, or one of the two constants.
 using RenewedTtls = Result<std::vector<std::int64_t>>;

@@ -12,6 +12,7 @@
 #include "server/api/admission/space.h"
 #include "server/api/caller_identity.h"
 #include "server/api/coordination/keep_alive_stream.h"
+#include "server/api/coordination/lease_renewal.h"
 #include "server/apply/request.h"
 #include "server/reads/read_queue.h"
 
@@ -128,7 +129,8 @@ void AskLeaderForTimeToLive(const Context& context, CallPtr call,
   leasepb::LeaseInternalRequest internal;
   *internal.mutable_leasetimetoliverequest() = request;
   context.environment->AskLeader(
-      "/leases/internal", internal.SerializeAsString(), /*token=*/"",
+      "/leases/internal?" + FollowerQuery(context.identity.member, context.node->term()),
+      internal.SerializeAsString(), /*token=*/"",
       [&context, call, id = request.id(), caller](Result<std::string> body) {
         if (body.ok()) {
           return context.OnLoop([call, body = std::move(*body), caller](const State& state) {
@@ -208,23 +210,24 @@ void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& lea
           const StreamPtr& stream) { ServeKeepAlives(context, leader_watch, *forwarder, stream); });
 }
 
-void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAnswer done) {
+void AnswerPeerTimeToLive(const Context& context, std::string_view query, std::string_view body,
+                          PeerAnswer done) {
   leasepb::LeaseInternalRequest request;
   if (!request.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
     return done(Error{Code::kInvalidArgument, "error unmarshalling request"});
   }
-  // See AnswerTimeToLiveAsLeader.
-  context.Read(node::Consistency::kLinearizable,
-               [request = std::move(request), done = std::move(done)](const Status& confirmed,
-                                                                      const State* state) {
-                 if (!confirmed.ok()) return done(confirmed.error());
-                 if (!state->lessor->primary())
-                   return done(Error{Code::kUnknown, "not a primary lessor"});
-                 const auto& wanted = request.leasetimetoliverequest();
-                 if (!state->lessor->Exists(LeaseId{wanted.id()}))
-                   return done(errors::LeaseNotFound());
-                 TimeToLiveHere(*state, wanted, TimeToLiveAnswer::Form::kForPeer, done);
-               });
+  auto answer = [request = std::move(request), done = std::move(done)](const Status& confirmed,
+                                                                       const State* state) {
+    if (!confirmed.ok()) return done(confirmed.error());
+    if (!state->lessor->primary()) return done(Error{Code::kUnknown, "not a primary lessor"});
+    const auto& wanted = request.leasetimetoliverequest();
+    if (!state->lessor->Exists(LeaseId{wanted.id()})) return done(errors::LeaseNotFound());
+    TimeToLiveHere(*state, wanted, TimeToLiveAnswer::Form::kForPeer, done);
+  };
+  context.OnLoop([query = std::string(query), answer = std::move(answer)](const State& state) {
+    if (IsConfirmedByFollower(state, query)) return answer({}, &state);
+    state.Read(node::Consistency::kLinearizable, answer);  // see AnswerTimeToLiveAsLeader
+  });
 }
 
 }  // namespace quorate::server::api

@@ -21,6 +21,8 @@ void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& lea
 // HTTP 404; "not a primary lessor" means that another member leads. `done` is called on the
 // raft+apply loop.
 using PeerAnswer = std::function<void(Result<std::string>)>;
-void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAnswer done);
+// `query`: that of FollowerQuery (lease_renewal.h), or empty.
+void AnswerPeerTimeToLive(const Context& context, std::string_view query, std::string_view body,
+                          PeerAnswer done);
 
 }  // namespace quorate::server::api

@@ -94,7 +94,9 @@ class WatchFanOut::Sender : public std::enable_shared_from_this<Sender> {
 
   void DropFormerRecipients() {
     std::erase_if(recipients_, [this](const auto& recipient) {
-      return recipient->last_revision <= sent_revision_.value;
+      if (recipient->last_revision > sent_revision_.value) return false;
+      ReportLoad(*recipient);
+      return true;
     });
   }
 
@@ -111,7 +113,11 @@ class WatchFanOut::Sender : public std::enable_shared_from_this<Sender> {
       SendSharedEvents(*to.stream, context_.limits, header, response, part);
     }
     to.unreported_bytes += header.size() + bytes;
-    if (to.unreported_bytes < kReportedEventBytes) return;
+    if (to.unreported_bytes >= kReportedEventBytes) ReportLoad(to);
+  }
+
+  void ReportLoad(Recipient& to) const {
+    if (to.unreported_bytes == 0) return;
     context_.usage->load.Record(net::EventLoop::Now(), {to.user, to.stream->remote_address()},
                                 {.read_bytes = std::exchange(to.unreported_bytes, 0)}, {});
   }
@@ -150,7 +156,9 @@ bool WatchFanOut::AdmitsWatchers() const {
 
 void WatchFanOut::Add(watch::Sink& sink, const watch::Watcher& watcher) {
   auto recipient = std::make_shared<Recipient>();
-  recipient->stream = dynamic_cast<ClientSink&>(sink).stream();
+  auto& client = dynamic_cast<ClientSink&>(sink);
+  client.NoteSample(watcher.events);
+  recipient->stream = client.stream();
   recipient->stream_id = watcher.stream;
   recipient->watch_id = watcher.id;
   recipient->allows_fragments = watcher.fragment;
@@ -188,14 +196,12 @@ bool WatchFanOut::Append(Batch& batch, Revision revision,
   const MutexLock lock(batch.mutex);
   if (batch.is_closed) return false;
   const std::size_t bytes = SizeOf(events) + (batch.ends.empty() ? 0 : batch.ends.back().bytes);
-  const std::size_t factor = carrier_->memory_factor();
-  const std::size_t bytes_max = factor > 1 ? WatchOutput::kSmallBytes - 1 : kFanOutBatchBytes;
-  if (!batch.ends.empty() && bytes > bytes_max) return false;
+  if (!batch.ends.empty() && bytes > kFanOutBatchBytes) return false;
   if (bytes >= WatchOutput::kSmallBytes && bytes > batch.reserved_bytes) {
-    const std::size_t reserved = bytes > bytes_max ? bytes : std::bit_ceil(bytes);
-    const std::size_t copies = factor > 1 ? factor * recipients_.size() : 1;
-    if (reserved * copies > context_.memory.watch_events->capacity() / 2) return false;
-    replaced = context_.memory.watch_events->TryReserve(client_, reserved * copies);
+    // A transport that copies needs memory for each stream, which WatchOutput reserves.
+    if (carrier_->memory_factor() > 1) return false;
+    const std::size_t reserved = bytes > kFanOutBatchBytes ? bytes : std::bit_ceil(bytes);
+    replaced = context_.memory.watch_events->TryReserve(client_, reserved);
     if (replaced == nullptr) return false;
     batch.memory.swap(replaced);
     batch.reserved_bytes = reserved;

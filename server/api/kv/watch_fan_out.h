@@ -24,6 +24,8 @@ namespace quorate::server::api {
 class ClientSink : public watch::Sink {
  public:
   virtual const std::shared_ptr<rpc::Stream>& stream() const = 0;
+  // For EstimateQueuedEvents: the stream will get events like these without an Offer.
+  virtual void NoteSample(const std::vector<watch::EventBytes>& events) = 0;
 };
 
 class WatchFanOut final : public watch::FanOut {

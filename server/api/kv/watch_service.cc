@@ -117,6 +117,12 @@ class WatchStream final : public ClientSink, public std::enable_shared_from_this
   bool IsShortOfMemory() const override { return stream_ != nullptr && output_->is_short(); }
 
   const std::shared_ptr<rpc::Stream>& stream() const override { return stream_; }
+  void NoteSample(const std::vector<watch::EventBytes>& events) override {
+    const std::size_t bytes = SizeOf(events);
+    sent_events_ += events.size();
+    sent_bytes_ += bytes;
+    reported_bytes_ += bytes;
+  }
   const void* fan_out_key() const override {
     const bool keeps_up =
         stream_ != nullptr && stream_->buffered_bytes() < WatchOutput::kSmallBytes;

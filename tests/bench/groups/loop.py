@@ -70,10 +70,10 @@ def wait_for_watchers(member: Member) -> None:
 
 
 def fan_out(run: Run) -> Values:
-    """The watchers wait for one more put than is measured, so that their cancellation does not count."""
+    """One put before and one after are not measured: the first forms the groups, and the last ends the watchers."""
     puts, per_stream = max(2, int(100 * run.args.scale)), WATCHERS // STREAMS
     watch = ("--watch", 'key: "/prefix/" range_end: "/prefix0"', "--watchers", per_stream,
-             "--events", per_stream * (puts + 1))
+             "--events", per_stream * (puts + 2))
     with run.cluster(1) as c, contextlib.ExitStack() as stack:
         member = c.members[0]
 
@@ -87,6 +87,7 @@ def fan_out(run: Run) -> Values:
         streams = [stack.enter_context(killed_at_exit(bench_start(run.args, c.clients, "call", *watch)))
                    for _ in range(STREAMS)]
         wait_for_watchers(member)
+        put(1)
         before = spent()
         put(puts)
         after = spent()

@@ -86,6 +86,7 @@ func (m *Member) stop(ctx context.Context, signal os.Signal) error {
 	}
 	m.stopping.Store(true)
 	_ = m.process.Signal(signal) // it may have exited already
+	_ = m.process.Signal(syscall.SIGCONT)
 	select {
 	case <-m.exited:
 		return nil
@@ -93,6 +94,9 @@ func (m *Member) stop(ctx context.Context, signal os.Signal) error {
 		return fmt.Errorf("stop %s: %w", m.Name, ctx.Err())
 	}
 }
+
+// Freeze suspends the process until it is stopped or killed.
+func (m *Member) Freeze() error { return m.process.Signal(syscall.SIGSTOP) }
 
 // Stop sends SIGTERM and waits for the exit. A crash is an error. etcd exits by raising the signal again.
 func (m *Member) Stop(ctx context.Context) error {

@@ -205,6 +205,17 @@ TEST_F(FollowerQuorumTest, AVoterOfTheSameTermConfirmsTheLeaderOfThree) {
   EXPECT_TRUE(lessor_.TakeExpired(1, seconds(1)).empty());
 }
 
+TEST_F(FollowerQuorumTest, ThatAlsoHoldsForTheTimeToLive) {
+  for (const std::uint64_t term : {5U, 6U}) {
+    answer_.reset();
+    AnswerPeerTimeToLive(context_, FollowerQuery(MemberId{2}, Term{term}), /*body=*/"",
+                         [this](Result<std::string> answer) { answer_ = std::move(answer); });
+    EXPECT_EQ(answer_.has_value(), term == 5);
+  }
+  Confirm({});
+  EXPECT_EQ(answer_.value().error(), errors::LeaseNotFound());
+}
+
 TEST_F(FollowerQuorumTest, NobodyElseDoes) {
   EXPECT_TRUE(NeedsRound(2, 6)) << "it may have elected a successor";
   EXPECT_TRUE(NeedsRound(2, 4));
@@ -461,7 +472,7 @@ TEST(LeaseTimeToLiveTest, TheLeaderFirstAppliesWhatIsCommitted) {
 
   revoke_during_the_read();
   bool found = true;
-  AnswerPeerTimeToLive(member.context, request.SerializeAsString(),
+  AnswerPeerTimeToLive(member.context, /*query=*/"", request.SerializeAsString(),
                        [&found](const Result<std::string>& answer) { found = answer.ok(); });
   member.node.Run();
   EXPECT_FALSE(found) << "when a follower asks";
@@ -515,7 +526,7 @@ TEST_F(LargeLeaseTest, AFollowerRelaysTheLeadersAnswerWithItsOwnHeader) {
   leasepb::LeaseInternalRequest internal;
   *internal.mutable_leasetimetoliverequest() = request_;
   std::string body;
-  AnswerPeerTimeToLive(member_.context, internal.SerializeAsString(),
+  AnswerPeerTimeToLive(member_.context, /*query=*/"", internal.SerializeAsString(),
                        [&body](const Result<std::string>& answer) { body = answer.value(); });
   member_.node.Run();
   leasepb::LeaseInternalResponse leaders;

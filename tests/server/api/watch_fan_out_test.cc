@@ -166,6 +166,8 @@ TEST_F(WatchFanOutTest, TheLoopQueuesOneTaskForEachThreadHoweverManyWatch) {
   EXPECT_EQ(queued(), 16U + 2U);
   Put(10);
   EXPECT_EQ(queued(), (2 * 16U) + 2U) << "a task that has not run takes further revisions";
+  for (NetworkThread& thread : threads_) thread.Run();
+  EXPECT_GE(member_.node.hub().CountQueuedEvents(), 2000U);
   ExpectAllAreCurrent();
   EXPECT_EQ(member_.node.hub().events_sent(), 2000U);
 }

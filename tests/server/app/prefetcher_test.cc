@@ -121,6 +121,16 @@ TEST_F(PrefetcherTest, AnUnwatchedKeyIsReadOnlyIfItsValueIsKept) {
   EXPECT_FALSE(store_->FindUncached("x").has_value());
 }
 
+TEST_F(PrefetcherTest, TheResponseToATransactionDelaysNoMember) {
+  etcdserverpb::TxnRequest txn;
+  etcdserverpb::PutRequest& put = *txn.add_success()->mutable_request_put();
+  put.set_key("x");
+  put.set_prev_kv(true);
+  Log(apply::RequestField::kTxn, txn);
+  EXPECT_TRUE(Step(0));
+  EXPECT_TRUE(pool_.jobs.empty());
+}
+
 TEST_F(PrefetcherTest, ThePreviousValuesOfARangeComeFromThePoolDespiteACompaction) {
   Delete("a", "d");
   Put("a", "new");
