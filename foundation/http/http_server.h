@@ -71,7 +71,7 @@ class HttpExchange {
   // `cancelled` is called once, on the loop, if the connection ends before the answer does.
   virtual void OnCancel(std::function<void()> cancelled) = 0;
   // The answer may never come or end, so a server that stops does not wait for it. Loop only.
-  virtual void MarkEndless() {}
+  virtual void MarkEndless() = 0;
 };
 
 class HttpServer {

@@ -53,6 +53,7 @@ class WebSocketExchange final : public HttpExchange,
   const HttpRequest& request() const override { return request_; }
   const net::Connection& connection() const override { return inner_->connection(); }
   net::EventLoop& loop() override { return inner_->loop(); }
+  void MarkEndless() override { inner_->MarkEndless(); }
 
   void ReadBody(std::size_t, std::function<void(Result<std::string>)> done) override {
     on_data_ = [this, done = std::move(done)](std::string_view message) {

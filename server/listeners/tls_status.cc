@@ -27,6 +27,7 @@ class CompletedExchange final : public http::HttpExchange {
   const http::HttpRequest& request() const override { return inner_->request(); }
   const net::Connection& connection() const override { return inner_->connection(); }
   net::EventLoop& loop() override { return inner_->loop(); }
+  void MarkEndless() override { inner_->MarkEndless(); }
   void ReadBody(std::size_t bytes_max, std::function<void(Result<std::string>)> done) override {
     inner_->ReadBody(bytes_max, std::move(done));
   }

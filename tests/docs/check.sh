@@ -137,7 +137,7 @@ options() {
       etcd-prefix) continue ;;                                                                        # kube-apiserver's
     esac
     grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/plugin.sh deploy/release.sh deploy/image.sh \
-      deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
+      deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/partial_failures tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
   done
 }
 

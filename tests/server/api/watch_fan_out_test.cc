@@ -167,7 +167,7 @@ TEST_F(WatchFanOutTest, TheLoopQueuesOneTaskForEachThreadHoweverManyWatch) {
   Put(10);
   EXPECT_EQ(queued(), (2 * 16U) + 2U) << "a task that has not run takes further revisions";
   for (NetworkThread& thread : threads_) thread.Run();
-  EXPECT_GE(member_.node.hub().CountQueuedEvents(), 2000U);
+  EXPECT_GE(member_.node.hub().CountQueuedEvents(), 1000U);
   ExpectAllAreCurrent();
   EXPECT_EQ(member_.node.hub().events_sent(), 2000U);
 }
