@@ -34,6 +34,7 @@ class TestExchange final : public http::HttpExchange {
   void StartResponse(int /*status*/, http::Headers /*headers*/) override {}
   void Send(std::string /*bytes*/) override {}
   void Finish() override {}
+  void MarkEndless() override {}
   void Abort() override {}
   std::size_t buffered_bytes() const override { return 0; }
   void OnDrained(std::function<void()> /*drained*/) override {}
