@@ -25,7 +25,7 @@ var (
 	roundTrip  = flag.Duration("round-trip", 30*time.Millisecond, "between members, and from a distant client to the leader")
 	syncDelay  = flag.Duration("sync", 2*time.Millisecond, "the duration of each sync")
 	duration   = flag.Duration("duration", 3*time.Second, "of the measurement; a third as long is added to warm up")
-	request    = flag.String("request", "put", "put, get, serializable-get, renewal, renewal-burst, list or snapshot")
+	request    = flag.String("request", "put", "put, get, serializable-get, renewal, renewal-burst, ttl, list or snapshot")
 	place      = flag.String("client", "leader", "leader or follower: next to that member; distant: a round trip from the leader")
 	rate       = flag.Int("rate", 0, "requests a second; with 0, one at a time")
 	valueBytes = flag.Int("value-bytes", 256, "the size of a put's value")

@@ -26,6 +26,7 @@ var requests = map[string]func(context.Context, target) (sender, error){
 	"serializable-get": prepareGet(clientv3.WithSerializable()),
 	"renewal":          prepareRenewal,
 	"renewal-burst":    prepareRenewalBurst,
+	"ttl":              prepareTimeToLive,
 	"list":             prepareList,
 	"snapshot":         prepareSnapshot,
 }
@@ -74,6 +75,16 @@ func grantLeases(ctx context.Context, t target) error {
 func prepareRenewal(ctx context.Context, t target) (sender, error) {
 	return func(number int) error {
 		_, err := t.KeepAliveOnce(ctx, clientv3.LeaseID(number%leaseCount+1))
+		return err
+	}, grantLeases(ctx, t)
+}
+
+func prepareTimeToLive(ctx context.Context, t target) (sender, error) {
+	return func(number int) error {
+		response, err := t.TimeToLive(ctx, clientv3.LeaseID(number%leaseCount+1))
+		if err == nil && response.TTL <= 0 {
+			err = fmt.Errorf("lease %d has expired", response.ID)
+		}
 		return err
 	}, grantLeases(ctx, t)
 }
