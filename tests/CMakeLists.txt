@@ -12,7 +12,7 @@ foreach(folder
     foundation/base foundation/io foundation/proto foundation/net foundation/etcdclient
     check sim sim/cluster contracts tidy
     model server/raft server/wire server/bolt server/storage server/wal server/snapshot server/mvcc server/lease
-    server/auth server/membership server/watch server/queue server/apply server/peer server/node server/guard server/fitness server/budget server/rpc server/load server/api server/gateway server/etcd2 server/discovery server/config server/app mutants
+    server/auth server/membership server/watch server/queue server/apply server/peer server/node server/guard server/fitness server/budget server/rpc server/load server/audit server/api server/gateway server/etcd2 server/discovery server/config server/app mutants
     operator/api operator/kube operator/runtime operator/cluster/plan operator/cluster/status operator/backup_plan operator/pki operator/access operator/cluster/observe
     operator/cluster/act operator/controllers operator/app operator/whole operator/disasters operator/newest_copy
     backup/objectstore backup/offline ctl/output backup/engine ctl/commands

@@ -75,6 +75,7 @@ nav:
       - kubectl plugin: operate/kubectl-plugin.md
       - Monitoring and alerts: operate/monitoring.md
       - quoratectl top: operate/top.md
+      - Audit log: operate/audit-log.md
       - Scaling and hibernation: operate/scaling.md
       - Rolling updates: operate/rolling-updates.md
       - Member replacement: operate/member-replacement.md

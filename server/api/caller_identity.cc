@@ -30,6 +30,10 @@ auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call) {
 Status CheckAdmitted(const Context& context, const std::optional<tls::TlsPeer>& tls) {
   const bool lacks_certificate = context.limits.client_cert_optional && tls && !tls->verified;
   if (!lacks_certificate || context.tokens->enabled()) return {};
+  return CertificateRequired();
+}
+
+Error CertificateRequired() {
   return Error{Code::kUnavailable,
                "a client certificate is required until authentication is enabled"};
 }

@@ -28,6 +28,7 @@ auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call);
 // With --quorate-client-cert-optional, a password replaces the client certificate. So while
 // authentication is off, a TLS client without a certificate is refused.
 Status CheckAdmitted(const Context& context, const std::optional<tls::TlsPeer>& tls);
+Error CertificateRequired();  // its error
 
 // Any thread, but verifying a JWT is slow. A call without a user is not an error at this point.
 Result<auth::Caller> Identify(const Context& context, const rpc::Call& call);

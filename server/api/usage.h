@@ -15,6 +15,7 @@
 #include "foundation/base/mutex.h"
 #include "foundation/net/event_loop.h"
 #include "server/api/duration_histogram.h"
+#include "server/audit/audit_log.h"
 #include "server/load/load_tracker.h"
 
 namespace quorate::server::api {
@@ -80,6 +81,7 @@ struct Usage {
   DurationHistogram snapshots{std::chrono::milliseconds(10), 17};
   DurationHistogram defragmentations{std::chrono::milliseconds(100), 13};
   std::atomic<int> defragmentations_running{0};
+  audit::AuditLog audit_log;
   // Log lines that any client can trigger.
   log::LogRateLimiter bad_tokens;
   log::LogRateLimiter failed_logins;

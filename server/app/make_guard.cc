@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "server/api/admin/maintenance_service.h"
+#include "server/api/audit.h"
 #include "server/process/run_after.h"
 
 namespace quorate::server::app {
@@ -39,6 +40,10 @@ class ProcessEnvironment final : public guard::Environment {
   }
   void RunInBackground(std::function<void()> task) override {
     parts_.background->Run(std::move(task));
+  }
+  node::Node::Answer AuditAlarm(const std::string& request, node::Node::Answer done) override {
+    return api::AuditOwnRequest(*parts_.context, "/etcdserverpb.Maintenance/Alarm", request,
+                                std::move(done));
   }
   void End(guard::ExitReason reason) override { parts_.end(std::move(reason)); }
 

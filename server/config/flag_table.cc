@@ -314,7 +314,7 @@ const auto kFlags = std::to_array<Flag>({
           "log \"request stats\" for a unary request that takes longer",
           SetDuration<&O::warning_unary_request_duration>),
     Works("quorate-prefix-metrics", kLogs, "auto",
-          "export the largest key prefixes as metrics: on, off, or auto, which is off with "
+          "name keys in metrics and audit lines: on, off, or auto, which is off with "
           "authentication or --client-cert-auth",
           SetPrefixMetrics)
         .Since("0.3.0"),

@@ -49,6 +49,11 @@ class Environment {
   // Runs a task that may block on a background thread, unless too much is waiting there.
   virtual void RunInBackground(std::function<void()> task) = 0;
 
+  // Returns `done` for the proposal of this AlarmRequest, whose result goes to the audit log too.
+  virtual node::Node::Answer AuditAlarm(const std::string& /*request*/, node::Node::Answer done) {
+    return done;
+  }
+
   // Makes this process exit.
   virtual void End(ExitReason reason) = 0;
 };

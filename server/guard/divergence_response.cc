@@ -96,13 +96,15 @@ void DivergenceResponse::RaiseCorrupt(MemberId member, int attempts) {
   request.set_memberid(member.value);
   request.set_alarm(etcdserverpb::CORRUPT);
   const std::uint64_t id = context_.node->NextRequestId();
-  context_.node->Propose(
-      id, apply::MakeRequest(apply::RequestField::kAlarm, request.SerializeAsString(), id),
+  const std::string encoded = request.SerializeAsString();
+  const auto retry_if_failed =
       [=, this, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
         if (done.ok() || alive.expired()) return;
         log::Warn("failed to raise an alarm", {{"error", done.error().message}});
         if (attempts > 1) RetryLater([=, this] { RaiseCorrupt(member, attempts - 1); });
-      });
+      };
+  context_.node->Propose(id, apply::MakeRequest(apply::RequestField::kAlarm, encoded, id),
+                         context_.environment->AuditAlarm(encoded, retry_if_failed));
 }
 
 void DivergenceResponse::ExitDiverged(const HashQuery& query, std::uint64_t value,

@@ -10,6 +10,7 @@
 #include "foundation/base/strings.h"
 #include "proto/diagnostics.pb.h"
 #include "server/api/admission/gate.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/api/monitoring/key_space.h"
 #include "server/api/monitoring/quota_report.h"
@@ -105,9 +106,12 @@ Result<auth::Caller> IdentifyPageCaller(const Context& context, const http::Http
 }
 
 // The body is {"Level":"DEBUG"}.
-http::HttpResponse PutLogLevel(const State& state, const Result<auth::Caller>& caller,
-                               std::string_view body) {
+http::HttpResponse PutLogLevel(const State& state, const net::Connection& connection,
+                               const Result<auth::Caller>& caller, std::string_view body) {
   const Status allowed = caller.ok() ? state.auth_store().CheckRoot(*caller) : caller.error();
+  const std::string user = caller.ok() ? caller->user : "";
+  Audit(state, AuditCallerOf(user, connection.tls(), connection.remote_address()),
+        {"/quoratepb.Diagnostics/SetLogLevel", {}, {}, allowed});
   if (!allowed.ok()) return http::HttpResponse::Text(403, allowed.error().message);
   const nlohmann::json json = ParseJson(strings::ToLower(body));
   const bool has_level = json.is_object() && json.contains("level") && json["level"].is_string();
@@ -123,7 +127,7 @@ void ServeLogLevel(const Context& context, const PageRequest& page) {
   page->ReadBody(kLogRequestBytesMax, [&context, page](const Result<std::string>& body) {
     if (!body.ok()) return page->Respond(http::HttpResponse::Text(400, body.error().message));
     context.OnLoop([page, body, caller = IdentifyPageCaller(context, *page)](const State& state) {
-      page->Respond(PutLogLevel(state, caller, *body));
+      page->Respond(PutLogLevel(state, page->connection(), caller, *body));
     });
   });
 }

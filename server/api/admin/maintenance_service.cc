@@ -8,6 +8,7 @@
 #include "proto/rpc.pb.h"
 #include "server/api/admin/client_snapshot_stream.h"
 #include "server/api/admission/gate.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/apply/request.h"
 #include "server/membership/downgrade.h"
@@ -196,9 +197,10 @@ void Snapshot(const Context& context, const StreamPtr& stream) {
     const StreamPtr open = weak_stream.lock();
     if (std::exchange(started, true) || open == nullptr) return;
     const auto caller = Identify(context, *open);
-    if (!caller.ok()) return open->Finish(caller.error());
-    context.OnLoop([sink = std::move(sink), open, caller = *caller](const State& state) {
-      quorate::Status allowed = state.auth_store().CheckRoot(caller);
+    context.OnLoop([sink = std::move(sink), open, caller](const State& state) {
+      quorate::Status allowed =
+          caller.ok() ? state.auth_store().CheckRoot(*caller) : caller.error();
+      Audit(state, *open, caller, allowed);
       if (!allowed.ok()) return open->Finish(std::move(allowed));
       state.environment->StreamSnapshot(sink);
     });

@@ -6,6 +6,7 @@
 #include "server/api/admission/leader_watch.h"
 #include "server/api/admission/quota_enforcer.h"
 #include "server/api/admission/read_only.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/auth/tokens.h"
 
@@ -108,7 +109,10 @@ void Gate::Stream(std::string_view method, Served served,
       prefix_ + std::string(method),
       [&context = context_, served, handler = std::move(handler)](const StreamPtr& stream) {
         Status status = CheckCall(context, *stream, served, Type::kStream);
-        if (!status.ok()) return stream->Finish(std::move(status));
+        if (!status.ok()) {
+          Audit(context, *stream, auth::Caller(), status);
+          return stream->Finish(std::move(status));
+        }
         if (served != Served::kAlways && TokenIsNew(context, *stream)) {
           stream->PauseMessages();
           context.Read(node::Consistency::kLinearizable,

@@ -6,6 +6,7 @@
 
 #include "foundation/base/duration.h"
 #include "foundation/base/log.h"
+#include "server/api/audit.h"
 #include "server/load/key_prefix.h"
 #include "server/load/request_text.h"
 
@@ -79,36 +80,42 @@ class ObservedCall final : public rpc::UnaryCall {
   std::string& request() override { return call_->request(); }
 
   void Reply(std::string message) override {
-    End(message, message.size(), "");
+    End(message, message.size(), {});
     call_->Reply(std::move(message));
   }
   void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
     replied_bytes_ += part->size();
-    if (replied_bytes_ == total) End("", total, "");
+    if (replied_bytes_ == total) End("", total, {});
     call_->ReplyPart(total, part);
   }
   void Fail(Error error) override {
-    End("", 0, error.message);
+    End("", 0, error);
     call_->Fail(std::move(error));
   }
   void Refuse(Error error) override {
-    End("", 0, error.message);
+    End("", 0, error);
     call_->Refuse(std::move(error));
   }
 
   // A read that its client has given up on is dropped without a response. Those are the slowest.
   ~ObservedCall() override {
     if (!ended_.load(std::memory_order_relaxed) && call_->cancelled())
-      End("", 0, "context canceled");
+      End("", 0, Error{Code::kCancelled, "context canceled"});
   }
   ObservedCall(const ObservedCall&) = delete;
   ObservedCall& operator=(const ObservedCall&) = delete;
 
  private:
-  void End(std::string_view response, std::size_t response_bytes, std::string_view error) {
+  void End(std::string_view response, std::size_t response_bytes, const Status& result) {
     if (ended_.exchange(true, std::memory_order_relaxed)) return;
-    const auto now = net::EventLoop::Now();
     const std::string_view request = call_->request();
+    if (!result.ok() || (kind_ != RequestKind::kRange && kind_ != RequestKind::kPut)) {
+      Audit(context_, AuditCallerOf(user_, tls(), remote_address()),
+            {path(), request, response, result});
+    }
+    if (kind_ == RequestKind::kDiagnostic) return;  // `top` does not report itself
+    const auto now = net::EventLoop::Now();
+    const std::string_view error = result.ok() ? std::string_view() : result.error().message;
     thread_local std::vector<load::KeyAccess> keys;
     keys.clear();
     // A failed transaction may be malformed, and its branch is unknown.
@@ -146,7 +153,6 @@ class ObservedCall final : public rpc::UnaryCall {
 
 std::shared_ptr<rpc::UnaryCall> Observe(const Context& context, RequestKind kind,
                                         std::shared_ptr<rpc::UnaryCall> call) {
-  if (kind == RequestKind::kDiagnostic) return call;  // `top` does not report itself
   return std::make_shared<ObservedCall>(context, kind, std::move(call));
 }
 

@@ -1,5 +1,5 @@
 // ObservedCall: measures unary calls for `quoratectl top`, for the metrics and for etcd's warnings
-// "request stats" and "apply request took too long".
+// "request stats" and "apply request took too long". It also gives them to the audit log.
 //
 // api::Gate wraps every call. The wrapper does its work when the handler responds, from the bytes
 // of the request and the response, so no handler has to take part.

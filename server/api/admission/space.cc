@@ -2,6 +2,7 @@
 
 #include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
+#include "server/api/audit.h"
 #include "server/apply/request.h"
 
 namespace quorate::server::api {
@@ -22,10 +23,12 @@ void RaiseNoSpace(const Context& context) {
   alarm.set_memberid(context.identity.member.value);
   alarm.set_alarm(etcdserverpb::NOSPACE);
   const std::uint64_t id = context.node->NextRequestId();
-  context.node->Propose(id,
-                        apply::MakeRequest(apply::RequestField::kAlarm, alarm.SerializeAsString(),
-                                           id, context.tokens->Root()),
-                        [](const Result<std::string>&) {});
+  context.node->Propose(
+      id,
+      apply::MakeRequest(apply::RequestField::kAlarm, alarm.SerializeAsString(), id,
+                         context.tokens->Root()),
+      AuditOwnRequest(context, "/etcdserverpb.Maintenance/Alarm", alarm.SerializeAsString(),
+                      [](const Result<std::string>&) {}));
 }
 
 void ProposeCompaction(const Context& context, Revision at, node::Node::Answer done) {
@@ -35,7 +38,8 @@ void ProposeCompaction(const Context& context, Revision at, node::Node::Answer d
   context.node->Propose(id,
                         apply::MakeRequest(apply::RequestField::kCompaction,
                                            request.SerializeAsString(), id, context.tokens->Root()),
-                        std::move(done));
+                        AuditOwnRequest(context, "/etcdserverpb.KV/Compact",
+                                        request.SerializeAsString(), std::move(done)));
 }
 
 }  // namespace quorate::server::api

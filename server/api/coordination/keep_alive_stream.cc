@@ -8,6 +8,7 @@
 #include "proto/rpc.pb.h"
 #include "server/api/admission/draining.h"
 #include "server/api/admission/stream_throttle.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/api/coordination/lease_renewal.h"
 
@@ -27,7 +28,10 @@ class KeepAliveStream : public std::enable_shared_from_this<KeepAliveStream> {
   void Take(const State& state, LeaseId lease, const Result<auth::Caller>& caller) {
     if (stream_ == nullptr || last_status_) return;
     const auto allowed = CheckLeases(state, *stream_, caller, auth::Access::kWrite, {&lease, 1});
-    if (!allowed.ok()) return EndAfterAnswers(state, allowed.error());
+    if (!allowed.ok()) {
+      Audit(state, *stream_, caller, allowed.error());
+      return EndAfterAnswers(state, allowed.error());
+    }
     unanswered_.push_back({lease, state.store->revision(), std::nullopt});
     Renew(state, lease, answered_ + unanswered_.size() - 1);
   }

@@ -8,6 +8,7 @@
 #include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
 #include "server/api/admission/observed_call.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/api/kv/call_recipient.h"
 #include "server/api/kv/client_read.h"
@@ -120,10 +121,14 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   void Begin(const State& state, etcdserverpb::RangeRequest request,
              const Result<auth::Caller>& known) {
     auto caller = Reidentify(state, *stream_, known);
-    if (!caller.ok()) return stream_->Finish(std::move(caller).error());
-    const Status allowed = state.auth_store().CheckAccess(
-        *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
-    if (!allowed.ok()) return stream_->Finish(allowed);
+    const KeyRange keys = KeyRange::FromEtcd(request.key(), request.range_end());
+    const Status allowed = caller.ok()
+                               ? state.auth_store().CheckAccess(*caller, auth::Access::kRead, keys)
+                               : caller.error();
+    if (!allowed.ok()) {
+      Audit(state, *stream_, caller, allowed, asked_);
+      return stream_->Finish(allowed);
+    }
     caller_ = std::move(*caller);
     cursor_.rest = std::move(request);
     cursor_.rest.clear_sort_order();

@@ -9,6 +9,7 @@
 #include "proto/rpc.pb.h"
 #include "server/api/admission/gate.h"
 #include "server/api/admission/stream_throttle.h"
+#include "server/api/audit.h"
 #include "server/api/caller_identity.h"
 #include "server/api/kv/watch_fan_out.h"
 #include "server/api/kv/watch_output.h"
@@ -49,19 +50,13 @@ std::string GoText(const Error& error) {
   return std::string("rpc error: code = ") + code + " desc = " + error.message;
 }
 
-// Why the caller may not watch these keys, as etcd tells it; "": it may.
-std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& request,
-                   const rpc::Call& call, const Result<auth::Caller>& known) {
-  if (!state.tokens->enabled()) {
-    const Status admitted = CheckAdmitted(state, call.tls());  // the stream may be older
-    return admitted.ok() ? "" : GoText(admitted.error());
-  }
-  const auto caller = Reidentify(state, call, known);
-  if (!caller.ok()) return GoText(caller.error());
+Status CheckWatch(const State& state, const etcdserverpb::WatchCreateRequest& request,
+                  const rpc::Call& call, const Result<auth::Caller>& known) {
+  if (!state.tokens->enabled()) return CheckAdmitted(state, call.tls());  // the stream may be older
+  const auth::Caller caller = TRY(Reidentify(state, call, known));
   const std::string_view key = request.key().empty() ? kFirstKey : std::string_view(request.key());
-  const Status allowed = state.auth_store().CheckAccess(
-      *caller, auth::Access::kRead, KeyRange::FromEtcd(key, request.range_end()));
-  return allowed.ok() ? "" : GoText(allowed.error());
+  return state.auth_store().CheckAccess(caller, auth::Access::kRead,
+                                        KeyRange::FromEtcd(key, request.range_end()));
 }
 
 // WatchStream: one client's stream and its place in the hub.
@@ -159,13 +154,15 @@ class WatchStream final : public ClientSink, public std::enable_shared_from_this
   void Create(const State& state, const etcdserverpb::WatchCreateRequest& request,
               const Result<auth::Caller>& caller) {
     if (request.start_revision() >= 0) {
-      std::string reason = WhyNot(state, request, *stream_, caller);
-      if (!reason.empty()) {
+      if (const Status allowed = CheckWatch(state, request, *stream_, caller); !allowed.ok()) {
+        etcdserverpb::WatchRequest denied;
+        *denied.mutable_create_request() = request;
+        Audit(state, *stream_, caller, allowed, denied.SerializeAsString());
         const watch::Response refusal{.watch_id = kNoWatch,
                                       .revision = state.store->revision(),
                                       .created = true,
                                       .canceled = true,
-                                      .cancel_reason = std::move(reason)};
+                                      .cancel_reason = GoText(allowed.error())};
         return stream_->Send(EncodeWatchResponse(context_.Header(refusal.revision), refusal));
       }
     }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "foundation/base/strings.h"
+#include "server/api/audit.h"
 #include "server/load/prefix_breakdown.h"
 #include "server/reads/read_queue.h"
 
@@ -84,9 +85,7 @@ void ScanKeySpace(const State& state, const quoratepb::KeySpaceRequest& request,
 }
 
 void PrefixMetrics::Collect(const State& state, Exposition& out) {
-  // Scrapes are not authenticated, and prefixes are parts of keys.
-  const bool keys_are_public = !state.tokens->enabled() && !state.limits.client_cert_auth;
-  if (!state.limits.prefix_metrics.value_or(keys_are_public)) return;
+  if (!ShowsKeyNames(state)) return;
   Refresh(state);
   if (!last_.has_other()) return;
   for (const quoratepb::PrefixUsage& usage : last_.prefixes()) {

@@ -26,6 +26,9 @@ void CollectRequestTimings(const Usage& usage, const Counters& counters, Exposit
   out.Counter("etcd_server_slow_apply_total",
               "Number of reads, entries and commits that took over --warning-apply-duration.",
               ValueOf(counters.slow_applies) + ValueOf(usage.slow_reads));
+  out.Counter("quorate_audit_suppressed_lines_total",
+              "Number of audit lines that were not written, because their client had too many.",
+              static_cast<double>(usage.audit_log.suppressed_lines()));
   out.Counter("etcd_server_slow_read_indexes_total",
               "Number of ReadIndex requests that were repeated for lack of a response.",
               ValueOf(counters.slow_read_indexes));

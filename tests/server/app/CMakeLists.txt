@@ -25,7 +25,7 @@ quorate_test(bad_input_process SOURCES bad_input_process_test.cc
   USES test_members test_peers etcdclient base net peer raft storage wire LABELS conformance TIMEOUT 120)
 add_dependencies(bad_input_process_test quorate-server)
 # Features that users reach through command lines, HTTP and other people's client libraries.
-foreach(name data_directory diagnostics directory_snapshot draining drop_in host_names probes)
+foreach(name audit data_directory diagnostics directory_snapshot draining drop_in host_names probes)
   add_test(NAME server_scripts.${name} COMMAND ${QUORATE_WITH_PRIVILEGES}
     python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${name}_test.py)
   set_tests_properties(server_scripts.${name} PROPERTIES LABELS conformance TIMEOUT 600 COST 50

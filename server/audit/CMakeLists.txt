@@ -1,0 +1,3 @@
+quorate_library(audit
+  SOURCES audit_log.cc events.cc line_limiter.cc
+  USES base proto)
