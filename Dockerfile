@@ -5,6 +5,7 @@
 #   deploy/plugin.sh --docker ~/.local/bin           writes the kubectl plugin for this machine (the target plugin)
 #
 # Programs that were compiled on Debian 12 need --build-arg BASE=docker.io/library/debian:bookworm-slim.
+# Before prebuilt, run deploy/linked-packages.sh >build/release/bin/quorate-linked, or scanners miss the static libraries.
 # deploy/image.sh builds prebuilt with buildah, without a registry. Runs as 65532, with a read-only root file system.
 ARG BASE=docker.io/library/debian:trixie-slim
 
@@ -30,9 +31,12 @@ RUN . /etc/os-release \
       /usr/share/locale/* /usr/share/info/* /tmp/*
 RUN echo 'quorate:x:65532:65532:Quorate:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \
  && echo 'quorate:x:65532:' >> /etc/group \
+ && install -d -o 65532 -g 0 -m 775 /var/lib/etcd \
  && ln -s quorate-server /usr/local/bin/etcd \
  && ln -s quoratectl /usr/local/bin/etcdctl \
  && ln -s quoratectl /usr/local/bin/etcdutl
+# As in etcd's image, the default data directory is below this one. A new volume that is mounted here gets its owner.
+WORKDIR /var/lib/etcd
 EXPOSE 2379 2380
 LABEL org.opencontainers.image.title=quorate \
       org.opencontainers.image.description="etcd-compatible server and its Kubernetes operator" \
@@ -43,7 +47,8 @@ CMD ["/usr/local/bin/quorate-server"]
 FROM ${BASE} AS context
 ARG BIN=build/release/bin
 COPY . /context
-RUN mkdir /programs && cd /context \
+RUN mkdir /programs /packages && cd /context \
+ && if [ -e "$BIN/quorate-linked" ]; then cp "$BIN/quorate-linked" /packages/; fi \
  && if [ -e "$BIN/quorate-server" ]; then cp "$BIN/quorate-server" "$BIN/quoratectl" "$BIN/quorate-operator" /programs/; \
     else echo "$BIN has no programs, so the target prebuilt is not usable"; fi
 
@@ -51,6 +56,7 @@ RUN mkdir /programs && cd /context \
 # TARGETARCH: it also runs this stage on its way to the last one, which does not use these programs.
 FROM runtime AS prebuilt
 COPY --from=context /programs/ /usr/local/bin/
+COPY --from=context /packages/ /var/lib/dpkg/status.d/
 ARG TARGETARCH
 RUN if ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'; then \
       echo "for the target prebuilt, BASE must be the system that compiled the programs"; [ -z "$TARGETARCH" ]; fi
@@ -67,9 +73,11 @@ ARG JOBS=""
 RUN cd /src && cmake --preset release \
  && jobs=${JOBS:-$(ROOT=/src bash -c '. deploy/lib/build.sh && build_jobs')} && echo "compiling with $jobs jobs" \
  && cmake --build --preset release --parallel "$jobs" --target quorate-server quoratectl quorate-operator \
- && strip build/release/bin/quorate-server build/release/bin/quoratectl build/release/bin/quorate-operator
+ && strip build/release/bin/quorate-server build/release/bin/quoratectl build/release/bin/quorate-operator \
+ && deploy/linked-packages.sh build/release >build/release/bin/quorate-linked
 
 FROM runtime
+COPY --from=build /src/build/release/bin/quorate-linked /var/lib/dpkg/status.d/
 COPY --from=build /src/build/release/bin/quorate-server /src/build/release/bin/quoratectl \
      /src/build/release/bin/quorate-operator /usr/local/bin/
 USER 65532:65532

@@ -98,6 +98,18 @@ stage() {
     "$STRIP" -o "$IMAGES/context/bin/$program" "$BIN/$program" 2>/dev/null || cp "$BIN/$program" "$IMAGES/context/bin/"
   done
   cp "$ROOT/Dockerfile" "$IMAGES/context/"
+  list_linked_packages
+}
+
+# A cross build has the same packages as the native one. Programs from elsewhere get no list.
+list_linked_packages() {
+  local build=$BIN/..
+  [ "$ARCH" = "$NATIVE" ] || build=$ROOT/build/release
+  if [ -e "$build/build.ninja" ] && "$HERE/linked-packages.sh" "$build" >"$IMAGES/linked" 2>/dev/null; then
+    sed "s/^Architecture: $NATIVE/Architecture: $ARCH/" "$IMAGES/linked" >"$IMAGES/context/bin/quorate-linked"
+  else
+    say "image: the build's Debian packages are unknown, so scanners will not see the static libraries"
+  fi
 }
 
 build() {

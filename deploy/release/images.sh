@@ -10,21 +10,14 @@ scan() {
     "$PARTS/syft" scan --quiet "$1" --source-name "$2" --source-version "$VERSION" --output spdx-json
 }
 
-# A scanner finds the image's shared libraries, but not RocksDB, gRPC and the others that are linked into the programs.
-# So it also scans a package database that has only those, and the SBOM lists them as statically linked.
+# The packages in status.d are those that are linked into the programs.
 write_sbom() {
-  local arch=$1 embedded=$WORK/embedded-$1
-  mkdir -p "$embedded/var/lib/dpkg" "$embedded/etc"
-  cp /etc/os-release "$embedded/etc/"
-  embedded_packages | xargs dpkg-query --status | sed "s/^Architecture: amd64/Architecture: $arch/" >"$embedded/var/lib/dpkg/status"
-  scan "dir:$embedded" embedded >"$WORK/embedded.json"
-  scan "docker-archive:$WORK/image-$arch.tar" "$IMAGE" |
-    jq --slurpfile embedded "$WORK/embedded.json" '
-      [$embedded[0].packages[] | select(.SPDXID | startswith("SPDXRef-Package-deb-"))] as $linked
+  scan "docker-archive:$WORK/image-$1.tar" "$IMAGE" |
+    jq '[.packages[] | select(.sourceInfo // "" | contains("/status.d/quorate-linked"))] as $linked
+      | if $linked == [] then error("the image does not list its static libraries") else . end
       | (.relationships[] | select(.relationshipType == "DESCRIBES") | .relatedSpdxElement) as $image
-      | .packages += $linked
       | .relationships += [$linked[] | {spdxElementId: $image, relationshipType: "STATIC_LINK", relatedSpdxElement: .SPDXID}]' \
-      >"$OUT/$(sbom_file "$arch")"
+      >"$OUT/$(sbom_file "$1")"
 }
 
 package_images() {

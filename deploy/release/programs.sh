@@ -51,10 +51,4 @@ package_debs() {
   done
 }
 
-# Prints the Debian packages whose code is inside the programs: static archives, and libraries that are only headers.
-embedded_packages() {
-  {
-    ninja -C "$ROOT/build/release" -t commands -s "${PROGRAMS[@]/#/bin/}" | grep -oE '/usr/[^ ]+\.a\b' | sort -u
-    printf '/usr/include/%s\n' boost/asio.hpp nlohmann/json.hpp CLI/CLI.hpp
-  } | xargs dpkg-query --search | cut -d: -f1 | sort -u
-}
+embedded_packages() { "$ROOT/deploy/linked-packages.sh" | sed -n 's/^Package: //p'; }

@@ -53,7 +53,7 @@ class Booting {
     if (error.code != Code::kPermissionDenied) return error;
     auto owner = process::DescribeForeignOwner(MemberDirectory(options_));
     if (!owner) owner = process::DescribeForeignOwner(options_.wal_dir);
-    if (owner) error.message += "; " + *owner;
+    error.message += "; " + owner.value_or(process::DescribeNeededAccess(options_.data_dir));
     return error;
   }
 

@@ -27,4 +27,10 @@ std::optional<std::string> DescribeForeignOwner(const std::string& directory) {
          "`";
 }
 
+std::string DescribeNeededAccess(const std::string& data_dir) {
+  const std::string user = std::to_string(geteuid());
+  return "the server runs as user " + user + "; run `mkdir -p " + data_dir + " && chown -R " +
+         user + " " + data_dir + "` as root, or give it another --data-dir";
+}
+
 }  // namespace quorate::server::process

@@ -1,4 +1,5 @@
-# The image: small, not root, content with a read-only root file system, and every name of its programs answers.
+# The image: small, not root, content with a read-only root file system, and every name of its programs answers. Its default
+# command serves, and it lists its static libraries.
 archive=${PARTS%/*}/images/quorate-$VERSION.tar
 [ -s "$archive" ] || fail "no image archive $archive"
 size=$(($(stat -c %s "$archive") / 1000000))
@@ -8,7 +9,7 @@ tell "the image has $size MB unpacked"
 kn apply -f - >/dev/null <<YAML
 apiVersion: v1
 kind: Pod
-metadata: {name: look}
+metadata: {name: look, annotations: {kubectl.kubernetes.io/default-container: look}}
 spec:
   securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
   terminationGracePeriodSeconds: 0
@@ -18,10 +19,18 @@ spec:
     imagePullPolicy: Never
     command: [sleep, "300"]
     securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+  - name: default-command
+    image: quorate.invalid/quorate:$VERSION
+    imagePullPolicy: Never
+    readinessProbe: {exec: {command: [etcdctl, put, k, v]}, periodSeconds: 1, timeoutSeconds: 10}
+    securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 YAML
 kn wait --for=condition=Ready pod/look --timeout=90s >/dev/null
 expect_equal "user" 65532 "$(kn exec look -- id -u)"
 refuses "a write to the root file system" 'read-only file system|permission denied' kn exec look -- sh -c ': >/usr/local/bin/x'
+for package in librocksdb-dev libgrpc-dev libprotobuf-dev nlohmann-json3-dev; do
+  kn exec look -- grep -qx "Package: $package" /var/lib/dpkg/status.d/quorate-linked || fail "scanners do not see $package"
+done
 for program in etcd quorate-server quorate-operator; do
   expect_match "$program --version" '[0-9]+\.[0-9]+\.[0-9]+' "$(kn exec look -- $program --version 2>&1)"
 done

@@ -65,9 +65,11 @@ class AuditTest(MembersTest):
         self.enable_auth()
         self.ctl(ANN, "put", "/ann/private", "v")
         self.ctl(ANN, "del", "/ann/", "--prefix")
-        commands = "get /private", "put /private v", "watch /private", "snapshot save s.db", "lock /private"
+        commands = "get /private", "put /private v", "watch /private", "snapshot save s.db"
         for command in commands:
             self.assertNotEqual(self.run_ctl(ANN, *command.split()).returncode, 0, command)
+        token = json.loads(http("/v3/auth/authenticate", {"name": "ann", "password": "ann"})[1])["token"]
+        http("/v3/lock/lock", {"name": encode("/private")}, headers={"Authorization": token})
         self.run_ctl(f"--user=ann:{SECRET}", "get", "/ann/private")
         self.assertEqual(http("/config/local/log", {"Level": "error"}, method="PUT")[0], 403)
         lines = self.summary("method", "user", "level", since=7)

@@ -357,8 +357,10 @@ class StartAdviceTest(ChangingClusterTest):
         server = shutil.copy(QUORATE, self.work)
         as_user.write_text(f'#!/bin/sh\nexec setpriv --reuid=1234 --regid=1234 --clear-groups {server} "$@"\n')
         as_user.chmod(0o755)
-        self.data(1).mkdir()
-        shutil.chown(self.data(1), 1234)
+        self.start_member(1, 1, server=as_user)
+        self.assertEqual(self.members[1].wait(PATIENCE), 1)
+        self.assertIn("permission denied; the server runs as user 1234; run `mkdir", self.log())
+        subprocess.run(["sh", "-c", self.log().split("`")[-2]], cwd=self.work, check=True)
         for program in (as_user, QUORATE):
             self.serve(1, server=program)
             self.stop(1)
