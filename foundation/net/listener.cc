@@ -195,6 +195,18 @@ void Listener::Start(std::function<void(std::shared_ptr<Connection>)> accept) {
   });
 }
 
+void Listener::StopAfterBacklog() {
+  if (impl_->stopped) return;
+  impl_->loops.front()->RunSync([impl = impl_] {
+    impl->AcceptSome();
+    impl->acceptor.reset();
+  });
+  for (int hand_overs = 0; hand_overs < 2; ++hand_overs) {  // to its loop, and then to `accept`
+    for (EventLoop* loop : impl_->loops) loop->RunSync([] {});
+  }
+  Stop();
+}
+
 void Listener::Stop() {
   if (impl_->stopped.exchange(true)) return;
   impl_->loops.front()->RunSync([impl = impl_] {

@@ -65,6 +65,8 @@ class Listener {
   // Closes the listening socket; open connections stay open. Waits until `accept` is not running
   // and will not be called any more.
   void Stop();
+  // First accepts the connections that wait in the kernel, whose clients may have sent a request.
+  void StopAfterBacklog();
 
   const Endpoint& local() const;  // with the port that the system has chosen
   bool plain_too() const;         // as in the options

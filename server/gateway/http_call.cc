@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "foundation/base/log_rate_limiter.h"
+
 namespace quorate::server::gateway {
 namespace {
 
@@ -67,8 +69,14 @@ rpc::HeldMemory& HttpCall::held() {
     return buffered > 0 ? std::optional(rpc::HeldMemory::Transfer{written_bytes_ - buffered})
                         : std::nullopt;
   };
-  if (!held_)
-    held_.emplace(loop(), rpc::kStallTimeout, progress, [this] { shared_from_this()->Abort(); });
+  const auto evict = [this] {
+    static log::LogRateLimiter lines;
+    lines.Write(net::EventLoop::Now(), log::Level::kWarn,
+                "reset a call whose client has stopped reading or sending",
+                {{"remote-addr", remote_address_}, {"method", route().method}});
+    shared_from_this()->Abort();
+  };
+  if (!held_) held_.emplace(loop(), rpc::kStallTimeout, progress, evict);
   return *held_;
 }
 

@@ -180,8 +180,9 @@ void Ports::ServeHttp(const Listeners& listeners, rpc::Server& server) {
 }
 
 void Ports::CloseClients() {
-  Close(client_listeners_);
-  Close(client_http_listeners_);
+  for (const Listeners* listeners : {&client_listeners_, &client_http_listeners_}) {
+    for (const auto& listener : *listeners) listener->StopAfterBacklog();
+  }
   Close(metrics_listeners_);
 }
 

@@ -59,7 +59,7 @@ class Node {
 
   // Replicates an encoded InternalRaftRequest whose header carries `id` (from NextRequestId).
   // `done` gets the encoded response, or etcd's error: request too large, too many requests, timed
-  // out (three variants), leader changed, stopped.
+  // out (three variants), stopped.
   using Answer = std::function<void(Result<std::string>)>;
   virtual void Propose(std::uint64_t id, std::string request, Answer done) = 0;
 

@@ -82,13 +82,9 @@ std::optional<ReadGate::Instant> ReadGate::waiting_since() const {
 }
 
 void ReadGate::LeaderChanged() {
-  const bool was_sent = !rounds_.empty() && !asked_.empty();
   rounds_.clear();
   ForgetDistance();
   AskAgain();
-  if (!was_sent) return;
-  std::vector<Read> oldest = TakeAsked(asked_.front().round);
-  Fail(oldest, errors::LeaderChanged());
 }
 
 void ReadGate::Expire(Instant now) {

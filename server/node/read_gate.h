@@ -14,8 +14,7 @@
 // next. Between distant members that would add half a round trip, so their rounds overlap. The
 // clock decides only when a round starts, never whether a read may run.
 //
-// When another leader appears, the reads of the oldest unanswered round fail, as they do in etcd.
-// All others go to the new leader.
+// When another leader appears, the unanswered rounds are forgotten, and their reads go to it.
 //
 // Thread: the raft+apply loop.
 // Source: etcd server/etcdserver/v3_server.go (linearizableReadLoop); etcd #20418 (why an answer

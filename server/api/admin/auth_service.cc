@@ -115,25 +115,14 @@ void CheckPassword(const State& state, const CallPtr& call, const LoginRequest& 
       });
 }
 
-// A watch of etcd's Go client logs in again when its stream breaks, and ends for good if that
-// fails. So a change of the leader is no reason to refuse a login: the new one is asked.
-void LogIn(const Context& context, const CallPtr& call, const LoginRequest& request,
-           int leaders_left) {
-  context.Read(node::Consistency::kLinearizable,
-               [&context, call, request, leaders_left](Status status, const State* state) {
-                 if (status.ok()) return CheckPassword(*state, call, request);
-                 if (status.error() == errors::LeaderChanged() && leaders_left > 0) {
-                   return LogIn(context, call, request, leaders_left - 1);
-                 }
-                 call->Fail(std::move(status).error());
-               });
-}
-
 void Authenticate(const Context& context, const CallPtr& call,
                   etcdserverpb::AuthenticateRequest request) {
-  constexpr int kLeadersMax = 5;
-  LogIn(context, call,
-        std::make_shared<const etcdserverpb::AuthenticateRequest>(std::move(request)), kLeadersMax);
+  context.Read(node::Consistency::kLinearizable,
+               [call, login = std::make_shared<const etcdserverpb::AuthenticateRequest>(
+                          std::move(request))](Status status, const State* state) {
+                 if (!status.ok()) return call->Fail(std::move(status).error());
+                 CheckPassword(*state, call, login);
+               });
 }
 
 // etcd 3.7 answers everybody, and 3.6 only root. Clients rely on both rules: some take a refusal to

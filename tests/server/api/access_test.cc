@@ -451,14 +451,6 @@ TEST_F(LoginTest, ManyFailuresAreAFewShortLinesInTheLog) {
   EXPECT_LT(text.size(), 10'000U);
 }
 
-// Regression: a watch of etcd's Go client failed permanently if the leader changed during login.
-TEST_F(LoginTest, AsksTheNewLeaderWhenTheOldOneIsGone) {
-  member_.node.leader_changes = 3;
-  EXPECT_EQ(Authenticate("alice", "alice"), kOk);
-  member_.node.leader_changes = 100;
-  EXPECT_EQ(Authenticate("alice", "alice"), "etcdserver: leader changed");
-}
-
 TEST_F(LoginTest, ClientsTakeTurnsByTheirAddress) {
   EXPECT_EQ(Authenticate("alice", "Alice"), kWrong);
   EXPECT_EQ(member_.environment.password_client, "10.0.0.7");

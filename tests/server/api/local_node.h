@@ -116,11 +116,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
       --round_timeouts;
       return Post([read = std::move(read)] { read(errors::TimedOut()); });
     }
-    const bool leads_on = leader_changes == 0;
-    if (!leads_on) --leader_changes;
-    Post([read = std::move(read), leads_on] {
-      read(leads_on ? Status() : Status(errors::LeaderChanged()));
-    });
+    Post([read = std::move(read)] { read({}); });
   }
   void TransferLeadership(MemberId, Done done) override { done({}); }
   void Post(std::function<void()> function) override { posted_.push_back(std::move(function)); }
@@ -142,7 +138,6 @@ class LocalNode final : public node::Node, public apply::Waiters {
   bool refuses = false;               // every proposal times out
   std::vector<std::string> log;       // what was proposed
   std::function<void()> before_read;  // runs once, before the next read
-  int leader_changes = 0;             // this many upcoming reads see a leader change
   int apply_timeouts = 0;  // so many reads get their index, but it is not applied in time
   int round_timeouts = 0;  // so many reads get no index
 

@@ -60,30 +60,35 @@ TEST(OrderlyStopTest, WritesContinueWithoutAnElectionTimeoutWhenTheLeaderStops) 
   EXPECT_TRUE(writes_continue()) << members.Log(leader);
 }
 
-TEST(OrderlyStopTest, NoWriteFailsOnTheOtherMembersWhenTheLeaderStops) {
+TEST(OrderlyStopTest, NoCallFailsOnTheOtherMembersWhenTheLeaderStops) {
   const Names all = {"a", "b", "c"};
   Members members(all);
   members.StartAll();
   const std::string leader = members.AwaitLeader(all);
   ASSERT_NE(leader, "");
-  std::atomic<int> written = 0;
-  std::vector<std::jthread> writers;
+  std::atomic<int> answered = 0;
+  std::vector<std::jthread> clients;
   for (std::size_t i = 0; i < 4 * all.size(); ++i) {
     const std::string& name = all[i % all.size()];
     if (name == leader) continue;
     ASSERT_TRUE(members.AwaitHealthy(name));
-    writers.emplace_back([&written, client = members.Connect({name})](const std::stop_token& stop) {
-      etcdserverpb::PutRequest put;
-      put.set_key("k");
-      for (; !stop.stop_requested(); ++written) {
-        const auto response = client->Put(put, {.one_round = true, .require_leader = true});
-        ASSERT_TRUE(response.ok()) << response.error().message;
-      }
-    });
+    etcdserverpb::TxnRequest txn;  // a client repeats no transaction, not even one that only reads
+    if (i % 2 == 0) {
+      txn.add_success()->mutable_request_put()->set_key("k");
+    } else {
+      txn.add_success()->mutable_request_range()->set_key("k");
+    }
+    clients.emplace_back(
+        [&answered, txn, client = members.Connect({name})](const std::stop_token& stop) {
+          for (; !stop.stop_requested(); ++answered) {
+            const auto response = client->Txn(txn, {.one_round = true, .require_leader = true});
+            ASSERT_TRUE(response.ok()) << response.error().message;
+          }
+        });
   }
-  ASSERT_TRUE(WaitFor([&] { return written > 100; }));
+  ASSERT_TRUE(WaitFor([&] { return answered > 100; }));
   EXPECT_EQ(members.Terminate(leader), 128 + 15);
-  EXPECT_TRUE(WaitFor([&, goal = written + 100] { return written > goal; }));
+  EXPECT_TRUE(WaitFor([&, goal = answered + 100] { return answered > goal; }));
 }
 
 // The leader is paused, so a put at a follower runs until the test resumes it.

@@ -357,7 +357,7 @@ TEST(DriverTest, ReadsAskedTogetherShareARoundAndALostRoundIsRepeated) {
   EXPECT_TRUE((*first)->ok());
 }
 
-TEST(DriverTest, WhenAnotherLeaderAppearsReadsAskedOfTheOldOneFail) {
+TEST(DriverTest, ADeposedLeadersReadsGoToItsSuccessor) {
   Members members(3);
   const std::uint64_t leader = members.Elect();
   members.Cut(leader);
@@ -369,7 +369,7 @@ TEST(DriverTest, WhenAnotherLeaderAppearsReadsAskedOfTheOldOneFail) {
   members.Join(leader);
   members.Pass(milliseconds(300));
   ASSERT_TRUE(read->has_value());
-  EXPECT_EQ((*read)->error(), errors::LeaderChanged());
+  EXPECT_TRUE((*read)->ok());
 }
 
 TEST(DriverTest, NothingAnsweredIsLostWhenAllLosePower) {

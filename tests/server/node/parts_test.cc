@@ -125,7 +125,6 @@ TEST_F(ReadGateTest, ASilentLeaderGetsFewRoundsAndItsSuccessorServesAllButTheOld
   }
   EXPECT_EQ(rounds, 32U);
   gate_.LeaderChanged();
-  EXPECT_EQ(log_, "read: etcdserver: leader changed ");
   ASSERT_TRUE(gate_.NeedsRound(At(milliseconds(500))));
   Confirm(LogIndex{5}, gate_.Issue(++rounds, At(milliseconds(500))), milliseconds(532));
   Run(5);
@@ -139,19 +138,20 @@ TEST_F(ReadGateTest, ARoundIsRepeatedAfterAWhile) {
   EXPECT_TRUE(gate_.NeedsRound(At(milliseconds(500))));
 }
 
-TEST_F(ReadGateTest, AnotherLeaderFailsWhatWasAskedOfTheOldOne) {
+TEST_F(ReadGateTest, WhatWasAskedOfTheOldLeaderIsAskedOfTheNewOne) {
   Add("confirmed");
   Confirm(LogIndex{5}, gate_.Issue(1, At(milliseconds(0))));
   Add("asked");
-  gate_.Issue(2, At(milliseconds(0)));
+  const std::string of_old_leader = gate_.Issue(2, At(milliseconds(0)));
   Add("waiting");
   gate_.LeaderChanged();
-  EXPECT_EQ(log_, "asked: etcdserver: leader changed ");
   EXPECT_TRUE(gate_.NeedsRound(At(milliseconds(0))));
+  Confirm(LogIndex{5}, of_old_leader);
   Run(5);
+  EXPECT_EQ(log_, "confirmed ");
   Confirm(LogIndex{5}, gate_.Issue(3, At(milliseconds(0))));
   Run(5);
-  EXPECT_EQ(log_, "asked: etcdserver: leader changed confirmed waiting ");
+  EXPECT_EQ(log_, "confirmed asked waiting ");
 }
 
 TEST_F(ReadGateTest, WhatFoundNoLeaderIsAskedOfTheFirstThatAppears) {
