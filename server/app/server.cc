@@ -88,6 +88,7 @@ struct Server::Impl {
 
   void ServeOn();
   void Stop(bool flush = true);
+  void CloseClients();
   void StopNode();
   void EndConnections();
   void CloseData(bool flush);
@@ -119,7 +120,6 @@ struct Server::Impl {
   std::unique_ptr<NodeLoop> node_loop;
   std::unique_ptr<duties::Publication> publication;
   std::atomic<bool> serves_clients = false;
-  bool is_stop_planned = false;  // otherwise its data may be wrong, so it must serve no longer
   bool stopped = false;
 };
 
@@ -417,14 +417,17 @@ void Server::Impl::ServeOn() {
 void Server::Impl::Stop(bool flush) {
   if (std::exchange(stopped, true)) return;
   if (ports != nullptr) {
-    if (client_api != nullptr) client_api->fitness_monitor().Stop();
-    ports->CloseClients();
-    if (is_stop_planned) ports->FinishCalls();
+    CloseClients();
     StopNode();
     EndConnections();
     CloseData(flush);
   }
   log::Info("closed server");
+}
+
+void Server::Impl::CloseClients() {
+  if (client_api != nullptr) client_api->fitness_monitor().Stop();
+  ports->CloseClients();
 }
 
 void Server::Impl::StopNode() {
@@ -485,7 +488,11 @@ std::optional<guard::ExitReason> Server::Start() {
 guard::ExitReason Server::Wait() {
   guard::ExitReason ending = impl_->termination.Wait();
   if (signal() == SIGTERM) impl_->ServeOn();
-  impl_->is_stop_planned = ending.code == ExitCode::kOk && !impl_->termination.HasEnded();
+  // After a fatal error the data may be wrong, so no further call is served.
+  if (ending.code == ExitCode::kOk && !impl_->termination.HasEnded()) {
+    impl_->CloseClients();
+    impl_->ports->FinishCalls();
+  }
   // The last flush only shortens the next start. On a full disk it would fail, and it can abort the
   // process: queued behind other atomic flushes, it can leave one of them a column family without
   // memtables, which RocksDB 7.8 asserts against when it rolls that flush back.

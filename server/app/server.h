@@ -40,7 +40,7 @@ class Server {
   // Returns nullopt when the member runs, otherwise why it cannot. kOk: a signal came before.
   std::optional<guard::ExitReason> Start();
   // Blocks until a signal (then kOk, and signal() says which) or a fatal reason ends the member.
-  // After SIGTERM it serves on for --quorate-shutdown-delay.
+  // After SIGTERM it serves on for --quorate-shutdown-delay. After a signal it also does step 1.
   guard::ExitReason Wait();
   void Stop();
   int signal() const;  // the signal that ended Start or Wait; 0: none

@@ -18,6 +18,18 @@ void Departure::EndTransfer(Status status) {
   done(std::move(status));
 }
 
+void Departure::NoteMessage(const raft::Message& message, Instant now) {
+  const bool asks_vote =
+      message.type == raft::MessageType::kVote && message.context == raft::kTransferContext;
+  if (asks_vote || message.type == raft::MessageType::kTimeoutNow)
+    successor_deadline_ = now + options_.stay_max;
+}
+
+bool Departure::IsHandingOver(const raft::Core& core, Instant now) const {
+  if (core.role() == raft::Role::kLeader) return core.transferee().value != 0;
+  return core.leader().value == 0 && now < successor_deadline_;
+}
+
 void Departure::BeginStop(std::function<void()> done, Instant now) {
   stop_done_ = std::move(done);
   stop_deadline_ = now + options_.stay_max;

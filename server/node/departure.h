@@ -5,6 +5,9 @@
 // vote, and then passes on what the followers sent before they heard of it. A removed member stays
 // for a while, to tell the others that the removal is committed.
 //
+// The election of a chosen successor takes one round trip. Requests on every member wait for it,
+// even those that would otherwise be refused or dropped for lack of a leader.
+//
 // Thread: the raft+apply loop.
 #pragma once
 
@@ -17,6 +20,7 @@
 #include "foundation/base/result.h"
 #include "foundation/io/clock.h"
 #include "server/node/node.h"
+#include "server/raft/core.h"
 
 namespace quorate::server::node {
 
@@ -37,6 +41,10 @@ class Departure {
   bool TransferExpired(Instant now) const { return transfer_ && now >= transfer_->deadline; }
   // Answers the transfer, if one runs.
   void EndTransfer(Status status);
+
+  void NoteMessage(const raft::Message& message, Instant now);
+  // Whether this member is giving leadership away, or awaits the election of a successor.
+  bool IsHandingOver(const raft::Core& core, Instant now) const;
 
   void BeginStop(std::function<void()> done, Instant now);
   bool stopping() const { return stop_done_ != nullptr; }
@@ -69,6 +77,7 @@ class Departure {
   MemberId next_leader_;             // chosen by a stopping leader; 0: none
   Instant stop_deadline_;            // until then a stopping member waits for the next leader
   std::optional<Instant> relays_until_;
+  Instant successor_deadline_ = Instant::min();
   std::optional<Instant> ends_at_;  // set: this member was removed, and its process exits then
 };
 

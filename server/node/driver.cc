@@ -114,7 +114,6 @@ Driver::Driver(Parts parts, const Options& options)
       first_election_(parts.self, options.first_election_early),
       marks_({.entries = options.snapshot_count, .log_bytes_max = options.log_bytes_max},
              parts.mark.index, core_.applied(), core_.config().ToConfState()),
-      transfer_(options.election_timeout),
       departure_({.transfer_timeout = options.request_timeout(),
                   .stay_max = 2 * options.election_timeout,
                   .relay_time = options.heartbeat_interval}),
@@ -309,12 +308,12 @@ void Driver::ExpectWritten() {
 
 // During a transfer the core would drop the followers' proposals. Afterwards it forwards them.
 bool Driver::HoldsForwarded() const {
-  return Gathering() || transfer_.IsRunning(core_, now_);
+  return Gathering() || departure_.IsHandingOver(core_, now_);
 }
 
 void Driver::StepMessages() {
   for (raft::Message& message : arrivals_.messages) {
-    transfer_.NoteMessage(message, now_);
+    departure_.NoteMessage(message, now_);
     if (message.type == raft::MessageType::kProp && HoldsForwarded()) {
       proposer_.Gather(std::move(message));
     } else {
@@ -472,7 +471,7 @@ void Driver::Publish() {
   RaftStatus status;
   status.self = self_;
   status.leader = core_.leader();
-  status.is_leaderless = core_.leader().value == 0 && !transfer_.IsRunning(core_, now_);
+  status.is_leaderless = core_.leader().value == 0 && !departure_.IsHandingOver(core_, now_);
   status.term = core_.term();
   status.role = core_.role();
   status.committed = core_.committed();

@@ -31,7 +31,6 @@
 #include "server/node/departure.h"
 #include "server/node/first_election.h"
 #include "server/node/inbox.h"
-#include "server/node/leader_transfer.h"
 #include "server/node/log_writer.h"
 #include "server/node/lost_proposals.h"
 #include "server/node/marks.h"
@@ -228,7 +227,6 @@ class Driver final : public Node {
   FirstElection first_election_;
   BatchPolicy batch_policy_;
   Marks marks_;
-  LeaderTransfer transfer_;
   Departure departure_;
 
   // The turn.

@@ -329,7 +329,7 @@ TEST_F(AccessTest, ManyBadTokensAreAFewLinesInTheLog) {
   std::ifstream log(path);
   const auto lines = std::count(std::istreambuf_iterator<char>(log), {}, '\n');
   std::remove(path.c_str());
-  EXPECT_EQ(lines, 10);
+  EXPECT_EQ(lines, 10 + audit::AuditLog::kDenialBurst);
 }
 
 // Lock calls KV on behalf of its client.
@@ -447,8 +447,8 @@ TEST_F(LoginTest, ManyFailuresAreAFewShortLinesInTheLog) {
   std::ifstream log(path);
   const std::string text(std::istreambuf_iterator<char>(log), {});
   std::remove(path.c_str());
-  EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 10);
-  EXPECT_LT(text.size(), 10'000U);
+  EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 10 + audit::AuditLog::kDenialBurst);
+  EXPECT_LT(text.size(), 20'000U);
 }
 
 TEST_F(LoginTest, ClientsTakeTurnsByTheirAddress) {
