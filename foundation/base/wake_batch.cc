@@ -6,6 +6,8 @@
 namespace quorate {
 namespace {
 
+constexpr std::size_t kWokenDirectlyMax = 2;
+
 thread_local WakeBatch* open_batch = nullptr;
 
 }  // namespace
@@ -23,6 +25,12 @@ WakeBatch::~WakeBatch() {
 
 void WakeBatch::Flush() {
   waking_.swap(sleepers_);
+  const auto wakes_all = [this](const auto& sleeper) { return sleeper->TryToWakeAll(waking_); };
+  if (waking_.size() <= kWokenDirectlyMax || std::ranges::none_of(waking_, wakes_all)) WakeEach();
+  waking_.clear();
+}
+
+void WakeBatch::WakeEach() const {
   Wakeable* helped = nullptr;
   for (const auto& sleeper : waking_) {
     if (!busy_ && helped == nullptr && sleeper->HasLittleWork()) {
@@ -32,7 +40,6 @@ void WakeBatch::Flush() {
     }
   }
   if (helped != nullptr) helped->WorkHere();
-  waking_.clear();
 }
 
 void WakeBatch::SetBusy(bool busy) {

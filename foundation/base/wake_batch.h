@@ -26,6 +26,11 @@ class Wakeable {
   // of one consumer itself, instead of waking it, if that work is little.
   virtual bool HasLittleWork() { return false; }
   virtual void WorkHere() { Wake(); }
+  // Has its own thread wake all these, itself included, if that thread is idle. So the producer
+  // pays for one wake-up, however many consumers there are.
+  virtual bool TryToWakeAll(const std::vector<std::shared_ptr<Wakeable>>& /*sleepers*/) {
+    return false;
+  }
 };
 
 class WakeBatch {
@@ -43,6 +48,8 @@ class WakeBatch {
   static void SetBusy(bool busy);
 
  private:
+  void WakeEach() const;
+
   const bool outermost_;
   const std::function<void()> on_first_;
   bool busy_ = false;

@@ -92,6 +92,11 @@ void EventLoop::RunOrPost(Task task) {
   if (!impl_->RunBorrowed(task)) impl_->Post(std::move(task));
 }
 
+bool EventLoop::IsIdle() const {
+  const MutexLock lock(impl_->mutex);
+  return impl_->waiting && !impl_->borrowed && impl_->posted.empty();
+}
+
 void EventLoop::RunSync(const Task& task) {
   if (InLoop() || !impl_->running) {
     task();

@@ -41,6 +41,8 @@ class EventLoop {
   // waiting; posts it otherwise. For a short task, that costs less than waking the other thread.
   // REQUIRES: the caller holds no lock that a task of the loop may need.
   void RunOrPost(Task task);
+  // Whether the loop has nothing to do, so that a task would run at once.
+  bool IsIdle() const;
   // Posts the task and waits until it has run. Runs the task directly if called on the loop, or if
   // the loop is not running.
   void RunSync(const Task& task);

@@ -22,6 +22,14 @@ void LoopContext::WorkHere() {
   loop.RunOrPost([self = shared_from_this()] { self->OnWake(); });
 }
 
+bool LoopContext::TryToWakeAll(const std::vector<std::shared_ptr<Wakeable>>& sleepers) {
+  if (!loop.IsIdle()) return false;
+  loop.Post([sleepers] {
+    for (const auto& sleeper : sleepers) sleeper->Wake();
+  });
+  return true;
+}
+
 // The producer is usually the Raft loop, which must not be held up. Sending this much takes it
 // about a tenth of a millisecond.
 bool LoopContext::HasLittleWork() {

@@ -53,6 +53,7 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   void Wake() override;
   bool HasLittleWork() override;
   void WorkHere() override;
+  bool TryToWakeAll(const std::vector<std::shared_ptr<Wakeable>>& sleepers) override;
   // Handles the inbox now, so that the next actions of the loop's own thread come after the queued
   // ones.
   void DrainInbox();

@@ -51,6 +51,28 @@ TEST(WakeBatchTest, AProducerDoesTheWorkOfOneConsumerAtMostAndNoneWhileItIsBusy)
   EXPECT_EQ(first->woken + second->woken, 3);
 }
 
+TEST(WakeBatchTest, AnIdleConsumerWakesTheOthers) {
+  struct Deputy final : Sleeper {
+    bool TryToWakeAll(const std::vector<std::shared_ptr<Wakeable>>& sleepers) override {
+      if (is_idle) to_wake = sleepers.size();
+      return is_idle;
+    }
+    bool is_idle = false;
+    std::size_t to_wake = 0;
+  };
+  const auto other = std::make_shared<Sleeper>();
+  const auto deputy = std::make_shared<Deputy>();
+  for (const bool is_idle : {false, true}) {
+    deputy->is_idle = is_idle;
+    const WakeBatch batch;
+    WakeBatch::WakeLater(other);
+    WakeBatch::WakeLater(deputy);
+    WakeBatch::WakeLater(std::make_shared<Sleeper>());
+  }
+  EXPECT_EQ(other->woken, 1) << "only while the deputy was busy";
+  EXPECT_EQ(deputy->to_wake, 3U);
+}
+
 TEST(WakeBatchTest, AnInnerBatchLeavesItToTheOuter) {
   const auto sleeper = std::make_shared<Sleeper>();
   {
