@@ -72,10 +72,11 @@ Dialer::Dialer(Endpoint endpoint, ChannelFactory make_channel)
     : endpoint_(std::move(endpoint)),
       has_name_(!endpoint_.host.empty() && !net::IsAddress(endpoint_.host)),
       make_channel_(std::move(make_channel)) {
+  const MutexLock lock(mutex_);
   if (endpoint_.host.empty()) {
-    channel_ = make_channel_(endpoint_.target);
+    MakeChannel(endpoint_.target);
   } else if (!has_name_) {
-    channel_ = make_channel_(ToGrpcTarget(ResolveForGrpc(endpoint_).value()));
+    MakeChannel(ToGrpcTarget(ResolveForGrpc(endpoint_).value()));
   }
 }
 
@@ -121,6 +122,7 @@ bool Dialer::PollAddresses() {
   const MutexLock lock(mutex_);
   if (lookup_ != nullptr) CollectLookup();
   if (lookup_ == nullptr && IsLookupDue()) StartLookup();
+  ReplaceFailedChannel();
   if (lookup_ == nullptr || IsChannelReady()) return true;
   const bool has_outcome = channel_ != nullptr || lookup_error_.has_value();
   return has_outcome && Clock::now() >= head_start_end_;
@@ -173,7 +175,22 @@ void Dialer::CollectLookup() {
   lookup_error_ = result->ok() ? std::nullopt : std::optional(result->error());
   if (!result->ok() || std::ranges::is_permutation(**result, addresses_)) return;
   addresses_ = **std::move(result);
-  channel_ = make_channel_(ToGrpcTarget(addresses_));
+  MakeChannel(ToGrpcTarget(addresses_));
+}
+
+void Dialer::MakeChannel(std::string target) {
+  channel_ = make_channel_(target);
+  target_ = std::move(target);
+  next_channel_ = Clock::now() + kLookupIntervalMin;
+}
+
+// A channel reports its failure until it has reconnected. That needs a thread that waits inside
+// gRPC, and none does while all calls fail at once. A new channel makes the next call wait.
+void Dialer::ReplaceFailedChannel() {
+  if (channel_ != nullptr && Clock::now() >= next_channel_ &&
+      channel_->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE) {
+    MakeChannel(target_);
+  }
 }
 
 }  // namespace quorate::etcdclient

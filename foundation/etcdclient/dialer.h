@@ -52,6 +52,8 @@ class Dialer {
   bool IsLookupDue() const QUORATE_REQUIRES(mutex_);
   void StartLookup() QUORATE_REQUIRES(mutex_);
   void CollectLookup() QUORATE_REQUIRES(mutex_);
+  void MakeChannel(std::string target) QUORATE_REQUIRES(mutex_);
+  void ReplaceFailedChannel() QUORATE_REQUIRES(mutex_);
 
   const Endpoint endpoint_;
   const bool has_name_;  // not an address or a unix socket
@@ -63,6 +65,8 @@ class Dialer {
   std::optional<Error> lookup_error_ QUORATE_GUARDED_BY(mutex_);   // of the last lookup
   bool was_disconnected_ QUORATE_GUARDED_BY(mutex_) = false;       // when the last lookup began
   std::vector<std::string> addresses_ QUORATE_GUARDED_BY(mutex_);  // of the channel
+  std::string target_ QUORATE_GUARDED_BY(mutex_);                  // the same as gRPC takes them
+  Clock::time_point next_channel_ QUORATE_GUARDED_BY(mutex_);  // no failed one is replaced earlier
   std::shared_ptr<grpc::Channel> channel_ QUORATE_GUARDED_BY(mutex_);
 };
 

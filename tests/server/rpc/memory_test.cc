@@ -119,7 +119,10 @@ TEST_F(CallMemoryTest, AStreamThatWaitsForItsTurnOnASlowConnectionIsNotReset) {
   RpcHarness harness(Options(std::chrono::milliseconds(300)), ServeLarge(100'000));
   const RawClient client(harness);
   client.Greet();
-  for (std::uint32_t id = 1; id < 1000; id += 2) client.Send(OpenStream(id, "/test.Echo/Large"));
+  // A stream that arrived alone would use up its own window, and so really be stalled.
+  std::string requests;
+  for (std::uint32_t id = 1; id < 1000; id += 2) requests += OpenStream(id, "/test.Echo/Large");
+  client.Send(requests);
   ASSERT_TRUE(test::WaitFor([&] { return pool_->usage().reserved_bytes == 50'000; }));
   // The server's loop paces the client, so a busy machine delays both alike.
   std::atomic<int> reads{0};
