@@ -31,6 +31,16 @@ bool HasRunOn(const Position& position, const Position& taken) {
          position.revision() > taken.revision_max;
 }
 
+// What remains of `taken` in a copy that went back to an earlier revision of the same timeline.
+Position KeptPart(const Position& taken, const Position& copy) {
+  Position kept = WithoutReplaced(taken);
+  if (!kept.known()) return kept;
+  backup_contract::Span& tip = kept.spans.front();
+  const auto same = std::ranges::find(copy.spans, tip.timeline, &backup_contract::Span::timeline);
+  if (same != copy.spans.end() && same->last < tip.last) kept.revision_max = tip.last = same->last;
+  return kept;
+}
+
 // Whether `other` has inherited writes that `one` lacks, although it has their revisions: two
 // folders have written on one timeline, and each of the two copies descends from another.
 bool LacksInheritedWrites(const RankedCopy& one, const RankedCopy& other) {
@@ -38,7 +48,7 @@ bool LacksInheritedWrites(const RankedCopy& one, const RankedCopy& other) {
     return false;
   const std::vector<FolderPosition>& ancestors = other.origin.ancestors;
   return std::ranges::any_of(ancestors, [&](const FolderPosition& entry) {
-    backup_contract::Copy inherited{entry.folder, WithoutReplaced(entry.position),
+    backup_contract::Copy inherited{entry.folder, KeptPart(entry.position, other.copy.position),
                                     /*has_origin=*/true};
     if (entry.folder.empty() || !Contains(WithoutReplaced(other.copy.position), inherited.position))
       return false;

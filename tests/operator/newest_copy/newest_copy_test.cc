@@ -131,6 +131,13 @@ TEST(NewestCopyTest, LongerSequencesGiveTheNewestCopyOrItsSides) {
   search.ExpectNoFailure(kOutcomesPerMille);
 }
 
+// A clone and its original wrote on one timeline, and a restore then kept a part of the original's.
+TEST(NewestCopyTest, APartOfTheInheritedWritesStillCounts) {
+  Search search;
+  search.Sample(655959729);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
 TEST(JudgeTest, NoticesAResolverThatTrustsClocks) {
   Search search([](const Copies& copies, NewestStates& answer) {
     answer.folder = backup::snapshot::FolderAbove(copies.contents().entries.back().location);
