@@ -15,10 +15,6 @@ std::string NameText(std::string_view name) {
   return strings::Printable(name.substr(0, kCallerBytesMax));
 }
 
-std::string_view MethodOf(const Exchange& exchange) {
-  return exchange.path.substr(exchange.path.rfind('/') + 1);
-}
-
 // A user keeps its limit at every address, and an anonymous client at every port.
 std::string ClientOf(const Caller& caller) {
   if (!caller.user.empty()) return "user " + NameText(caller.user);
@@ -29,7 +25,7 @@ std::string ClientOf(const Caller& caller) {
 void WriteLine(log::Level level, const Caller& caller, const Exchange& exchange, const Event& event,
                std::uint64_t suppressed) {
   std::vector<log::Field> fields = {
-      {"method", MethodOf(exchange)},
+      {"method", exchange.method()},
       {"user", NameText(caller.user)},
       {"certificate", NameText(caller.certificate)},
       {"remote-addr", caller.address},
@@ -44,7 +40,7 @@ void WriteLine(log::Level level, const Caller& caller, const Exchange& exchange,
 void AuditLog::RecordChanges(Instant now, const Caller& caller, const Exchange& exchange,
                              bool shows_keys) {
   for (const Event& event : FindChanges(exchange, shows_keys)) {
-    const std::string method(MethodOf(exchange));
+    const std::string method(exchange.method());
     const bool deletes = method == "Txn" || method == "DeleteRange";
     const std::size_t digits = std::to_string(event.deleted_keys).size();
     const std::string kind = method + (exchange.result.ok() ? std::to_string(digits) : " failed");

@@ -215,7 +215,7 @@ bool OnlyAsks(const Message& request) {
 }  // namespace
 
 std::vector<Event> FindChanges(const Exchange& exchange, bool shows_keys) {
-  const std::string_view method = exchange.path.substr(exchange.path.rfind('/') + 1);
+  const std::string_view method = exchange.method();
   if (method == "Txn") {
     if (exchange.result.ok() && !MayHaveDeleted(exchange.response)) return {};
     return FindDeletions<TxnRequest, TxnResponse>(exchange, shows_keys);

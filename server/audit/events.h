@@ -16,6 +16,8 @@ namespace quorate::server::audit {
 
 // Exchange: a call that has ended, with its encoded messages.
 struct Exchange {
+  std::string_view method() const { return path.substr(path.rfind('/') + 1); }
+
   std::string_view path;  // "/etcdserverpb.KV/Put"
   std::string_view request;
   std::string_view response;

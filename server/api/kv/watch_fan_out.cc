@@ -87,12 +87,12 @@ class WatchFanOut::Sender : public std::enable_shared_from_this<Sender> {
     sent_revision_ = batch.ends.back().revision;
     last_batch_bytes_ = batch.ends.back().bytes;
     --unsent_batches;
-    DropFormerRecipients();
+    DropRemovedRecipients();
     // The sockets are written when the queued tasks have run.
     loop.Post([self = shared_from_this()] { self->ReportSlowStreams(); });
   }
 
-  void DropFormerRecipients() {
+  void DropRemovedRecipients() {
     std::erase_if(recipients_, [this](const auto& recipient) {
       if (recipient->last_revision > sent_revision_.value) return false;
       ReportLoad(*recipient);
@@ -171,7 +171,7 @@ void WatchFanOut::Remove(const watch::Watcher& watcher) {
   recipients_.extract(&watcher).mapped()->last_revision = last_revision_.value;
   if (++removed_ < recipients_.size()) return;
   removed_ = 0;
-  carrier_->RunInOrder([sender = sender_] { sender->DropFormerRecipients(); });
+  carrier_->RunInOrder([sender = sender_] { sender->DropRemovedRecipients(); });
 }
 
 bool WatchFanOut::Offer(Revision revision, const std::vector<watch::EventBytes>& events) {

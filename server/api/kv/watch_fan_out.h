@@ -54,7 +54,7 @@ class WatchFanOut final : public watch::FanOut {
   std::vector<std::shared_ptr<Recipient>> joining_;  // they begin with the next batch
   std::weak_ptr<Batch> last_batch_;
   Revision last_revision_;
-  std::size_t removed_ = 0;  // since the sender last dropped its former recipients
+  std::size_t removed_ = 0;  // since the sender last dropped removed recipients
 };
 
 }  // namespace quorate::server::api

@@ -132,11 +132,13 @@ budget::ReservationPtr WatchOutput::ReserveBacklog(std::size_t bytes, bool withi
   return memory;
 }
 
+bool WatchOutput::IsReading() const {
+  return sent_at_last_check_ != sent_bytes() || stream_.buffered_bytes() < kSmallBytes;
+}
+
 void WatchOutput::NoteShortage() {
   if (!shortage_) {
-    const bool is_paused =
-        sent_at_last_check_ == sent_bytes() && stream_.buffered_bytes() >= kSmallBytes;
-    if (is_paused) return;
+    if (!IsReading()) return;
     shortage_ = Shortage{};
     CheckShortageLater();
   }
@@ -153,7 +155,7 @@ void WatchOutput::CheckShortageLater() {
 void WatchOutput::CheckShortage() {
   if (!shortage_) return;
   Shortage& shortage = *shortage_;
-  const bool reads = sent_at_last_check_ != sent_bytes() || stream_.buffered_bytes() < kSmallBytes;
+  const bool reads = IsReading();
   shortage.checks_without_reading = reads ? 0 : shortage.checks_without_reading + 1;
   if (++shortage.checks == kShortageChecksMax ||
       shortage.checks_without_reading == kChecksWithoutReadingMax) {

@@ -64,6 +64,8 @@ class WatchOutput : public std::enable_shared_from_this<WatchOutput> {
     std::vector<std::shared_ptr<const void>> demands;
   };
 
+  // Whether the client has read since the last check, or has little left to read.
+  bool IsReading() const;
   void NoteShortage();
   void CheckShortageLater();
   void CheckShortage();
