@@ -4,6 +4,7 @@ project(quorate VERSION 0.7.0 LANGUAGES C CXX)
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/foundation/cmake")
 include(QuorateMinimums)  # the oldest supported compiler and libraries
 include(QuorateOptions)   # warnings, sanitizers, ccache: one INTERFACE target, quorate::options
+include(QuorateHardening) # stack protection, fortified functions, RELRO and so on
 include(QuorateVendors)   # vendor::* targets for third-party packages
 include(QuorateOptimization)  # which code gets -O1, and which -O2
 include(QuoratePrecompiled)  # headers that are parsed once

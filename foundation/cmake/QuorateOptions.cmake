@@ -37,7 +37,7 @@ target_compile_options(quorate_options INTERFACE
   $<$<CXX_COMPILER_ID:GNU>:-Wduplicated-cond -Wlogical-op -Wsuggest-override>
   # g++ 12 raises these falsely on std::string at -O2 (GCC bugs 105329, 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread
-    -Wno-maybe-uninitialized>
+    -Wno-maybe-uninitialized -Wno-free-nonheap-object>
   # g++ takes a joined source for a header, and then warns of its anonymous namespace.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
   $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
