@@ -148,7 +148,7 @@ class CopiedDivergenceTest : public DivergenceTest {
       const MemberId a{client->StatusOf(members_.Endpoint("a"))->header().member_id()};
       ASSERT_TRUE(client->MoveLeader(members_.Endpoint("b"), a).ok());
     }
-    Write({"a"}, 100);
+    ASSERT_TRUE(members_.WriteUntilCompacted({"a"})) << members_.Log("a");
     ASSERT_EQ(members_.AwaitLeader({"a", "b"}), "a");
   }
 

@@ -97,13 +97,6 @@ TEST_F(LimitsTest, SnapshotsToClientsWaitInALineThatEnds) {
   EXPECT_EQ(snapshots.Read(2).value(), Stream::Read::kMessage);
 }
 
-// The index up to which a member has let go of its log, as its own log says; 0: of nothing yet.
-std::uint64_t CompactedTo(const std::string& log) {
-  const std::string mark = "\"compact-index\":";
-  const std::size_t begin = log.rfind(mark);
-  return begin == std::string::npos ? 0 : std::stoull(log.substr(begin + mark.size()));
-}
-
 // Those two kept the threads for everything else as well: no member that lagged behind was sent a
 // snapshot, as long as the two clients stayed.
 TEST(StalledSnapshotsTest, HoldUpNothingThatTheMemberDoesForOthers) {
@@ -124,17 +117,11 @@ TEST(StalledSnapshotsTest, HoldUpNothingThatTheMemberDoesForOthers) {
     ASSERT_TRUE(stalled.Read(i).ok());
   }
   members.Kill(late);
-  // The late member needs a snapshot once the leader's log begins behind all that it can have.
-  const auto seen = client->StatusOf(members.Endpoint(leader));
-  ASSERT_TRUE(seen.ok()) << seen.error().message;
-  int puts = 0;
-  ASSERT_TRUE(WaitFor([&] {
-    EXPECT_EQ(Put(*client, "later", std::to_string(++puts)), "");
-    return CompactedTo(members.Log(leader)) > seen->raftindex();
-  })) << members.Log(leader);
+  ASSERT_TRUE(members.WriteUntilCompacted({leader})) << members.Log(leader);
+  ASSERT_EQ(Put(*client, "later", "v"), "");
   members.Start(late, names, flags);
   ASSERT_TRUE(members.AwaitHealthy(late)) << members.Log(late);
-  EXPECT_EQ(Get(*members.Connect({late}), "later"), std::to_string(puts));
+  EXPECT_EQ(Get(*members.Connect({late}), "later"), "v");
   EXPECT_NE(members.Log(late).find("applied snapshot"), std::string::npos) << members.Log(late);
 }
 

@@ -1,5 +1,6 @@
 #include "tests/server/app/members.h"
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -181,6 +182,27 @@ std::string HttpsGet(const std::string& url, const std::string& path,
                  body.set_value(answer.ok() ? answer->body : "");
                });
   return body.get_future().get();
+}
+
+bool Members::WriteUntilCompacted(const std::vector<std::string>& names) const {
+  const auto client = Connect(names);
+  std::uint64_t last = 0;
+  for (const std::string& name : names) {
+    const auto status = client->StatusOf(Endpoint(name));
+    if (!status.ok()) return false;
+    last = std::max(last, status->raftindex());
+  }
+  const auto has_compacted = [&](const std::string& name) {
+    const std::string log = Log(name);
+    const std::string field = "\"compact-index\":";
+    const std::size_t begin = log.rfind(field);
+    return begin != std::string::npos && std::stoull(log.substr(begin + field.size())) > last;
+  };
+  return WaitFor(
+      [&] {
+        return Put(*client, "filler", "v").empty() && std::ranges::all_of(names, has_compacted);
+      },
+      std::chrono::seconds(60));
 }
 
 std::string Put(etcdclient::Client& client, const std::string& key, const std::string& value) {

@@ -60,6 +60,9 @@ class Members {
   bool AwaitHealthy(const std::string& name) const;
   // The name of the member that leads, once all of `names` agree on one; empty when they do not.
   std::string AwaitLeader(const std::vector<std::string>& names) const;
+  // Writes until each of `names` has dropped its current log, so that a member that is down needs a
+  // snapshot. No fixed number of writes is enough, because a flush in the background comes first.
+  bool WriteUntilCompacted(const std::vector<std::string>& names) const;
 
  private:
   std::string Url(int port) const;

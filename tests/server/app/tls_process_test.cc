@@ -189,6 +189,7 @@ TEST_F(TlsClusterTest, AMemberThatWasKilledGetsASnapshotAndFollowsAgain) {
   members_.Kill("c");
   ASSERT_NE(members_.AwaitLeader({"a", "b"}), "");
   PutMany("v");
+  ASSERT_TRUE(members_.WriteUntilCompacted({"a", "b"}));
   members_.Start("c", kFirst, kForgetful);
   EXPECT_TRUE(AwaitValue("c", "k299", "v")) << members_.Log("c");
   EXPECT_TRUE(WaitFor([&] { return SentSnapshot(); })) << members_.Log("a") << members_.Log("b");
