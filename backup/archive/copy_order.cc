@@ -175,6 +175,13 @@ RankedCopies RemoveRedundant(const RankedCopies& copies) {
 
 }  // namespace
 
+bool SeemsToHaveDiscarded(const RankedCopy& one, const FolderPosition& later) {
+  const Position& own = one.copy.position;
+  return Contains(own, later.position) && !Contains(WithoutReplaced(own), later.position) &&
+         !Covers(one.origin.ancestors, {later.folder, later.position}) &&
+         IsNamedIn(one.origin.ancestors, later.folder);
+}
+
 bool HasRunOnBesideAClone(const StoreContents& contents, const backup_contract::Copy& copy) {
   return std::ranges::any_of(contents.origins, [&](const auto& stored) {
     const backup_contract::FolderOrigin& clone = stored.second;

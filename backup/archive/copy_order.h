@@ -22,6 +22,10 @@ struct RankedCopy {
 };
 using RankedCopies = std::vector<const RankedCopy*>;
 
+// Whether `one` has discarded a timeline, and with it seems to have discarded `later`, although
+// that folder ran on after `one` had taken its data.
+bool SeemsToHaveDiscarded(const RankedCopy& one, const backup_contract::FolderPosition& later);
+
 // Whether the copy has written on after another folder resumed on its volumes.
 bool HasRunOnBesideAClone(const StoreContents& contents, const backup_contract::Copy& copy);
 

@@ -29,6 +29,25 @@ std::string FindOriginalTip(const RankedCopies& tips) {
   return {};
 }
 
+std::vector<backup_contract::Copy> FindPartedAncestors(const RankedCopies& all,
+                                                       const RankedCopies& tips) {
+  std::vector<backup_contract::Copy> found;
+  for (const RankedCopy* tip : tips) {
+    for (const FolderPosition& entry : tip->origin.ancestors) {
+      const auto is_in_folder = [&](auto* other) { return other->head.folder == entry.folder; };
+      const auto overlooks_it = [&](const RankedCopy* other) {
+        return other != tip && SeemsToHaveDiscarded(*other, entry) &&
+               Compare(other->origin, other->copy.position, tip->copy) == Order::kContains &&
+               !Covers(other->origin.given_up, tip->copy);
+      };
+      if (!entry.folder.empty() && std::ranges::none_of(tips, is_in_folder) &&
+          std::ranges::any_of(all, overlooks_it))
+        found.push_back({entry.folder, entry.position, /*has_origin=*/true});
+    }
+  }
+  return found;
+}
+
 }  // namespace
 
 backup_contract::Copy CopyOf(const StoreContents& contents, const TimelineRecords& records,
@@ -69,6 +88,7 @@ Lineage FindLineage(const StoreContents& contents, const std::vector<Trace>& hea
   for (const RankedCopy& one : copies) {
     if (IsIdleCopy(one, tips)) lineage.idle_copies.insert(one.head.folder);
   }
+  lineage.parted_ancestors = FindPartedAncestors(all, tips);
   if (!recorded.empty()) lineage.original = FindOriginalTip(tips);
   return lineage;
 }

@@ -21,6 +21,8 @@ struct Lineage {
   std::set<std::string> idle_copies{};  // folders of restored clusters that their source has passed
   std::string original{};               // the folder of the first tip from which another was copied
   bool is_given_up = false;             // all tips are, so none is the newest
+  // Ancestors of the tips. A cluster notices writes beside its own only by their folder.
+  std::vector<backup_contract::Copy> parted_ancestors{};
 };
 
 // `heads` are from FindHeads. If there is a head, there is a tip.

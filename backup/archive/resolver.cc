@@ -1,6 +1,7 @@
 #include "backup/archive/resolver.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -232,6 +233,8 @@ NewestStates ResolveNewest(const StoreContents& contents, snapshot::ArchiveTime 
       EndAtDeparture(contents, tip, copy.position, end.range);
     }
   }
+  if (!lineage.is_given_up)
+    std::ranges::copy(lineage.parted_ancestors, std::back_inserter(newest.copies));
   for (RangeEnd& end : newest.ends) {
     if (FindCopiedRevision(contents, newest, end.range)) end.last_kept = end.range.last;
   }

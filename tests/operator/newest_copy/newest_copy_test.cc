@@ -131,6 +131,13 @@ TEST(NewestCopyTest, LongerSequencesGiveTheNewestCopyOrItsSides) {
   search.ExpectNoFailure(kOutcomesPerMille);
 }
 
+// The original ran on beside a clone that had been restored, and was then reinstalled.
+TEST(NewestCopyTest, AReinstallationInheritsTheWritesBesideAClone) {
+  Search search;
+  search.Sample(5001444);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
 // A clone and its original wrote on one timeline, and a restore then kept a part of the original's.
 TEST(NewestCopyTest, APartOfTheInheritedWritesStillCounts) {
   Search search;
