@@ -29,13 +29,16 @@ const ServerFacts* AnswerFromOutside(const Observed& observed, MemberId id) {
 
 // For formed clusters only. The seed counts as joined from the start, before its volume has its
 // member id.
-bool HasJoined(const MemberView& member, bool list_known) {
+bool HasJoined(const MemberView& member, bool list_known, const Memory& memory) {
   if (member.listed != nullptr && !member.listed->name.empty()) return true;
   if (member.slot == nullptr) return false;
   if (member.volume() != nullptr && !member.volume()->member_id.empty()) return true;
   const api::EtcdMember& object = member.slot->object;
   const bool seed = object.spec.join_mode != api::JoinMode::kLearner;
-  return !list_known && (seed || member.missing() || !object.status.member_id.empty());
+  // Once both the status and the PVC are gone, nothing shows that a member has never voted.
+  const bool is_untraceable = memory.voters == 0 && member.volume() == nullptr && !member.leaving;
+  return !list_known &&
+         (seed || member.missing() || !object.status.member_id.empty() || is_untraceable);
 }
 
 std::optional<Time> UnhealthySince(const MemberView& member, Time now) {
@@ -118,7 +121,7 @@ void View::JoinMembers() {
     members_.push_back(member);
   }
   for (MemberView& member : members_) {
-    member.joined = formed() && HasJoined(member, list_known());
+    member.joined = formed() && HasJoined(member, list_known(), MemoryOf(desired_));
     member.unlisted = list_known() && member.listed == nullptr;
     member.healthy = IsHealthy(member);
     member.leader = member.healthy && member.server()->leader == member.listed->id;

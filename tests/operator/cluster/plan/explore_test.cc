@@ -412,6 +412,10 @@ void Walk(std::uint64_t seed, bool returns = false) {
   ASSERT_EQ(Violations(world), "") << "seed " << seed << "\n" << world.Describe();
 }
 
+TEST(ExploreTest, ARecoveryIsOfferedAfterTheLossOfTwoVolumesAndTheStatus) {
+  Walk(655959655);
+}
+
 void WalkAll(std::uint64_t usual_count, bool returns) {
   const char* walks = std::getenv("QUORATE_WALKS");
   const std::uint64_t count = walks ? std::strtoull(walks, nullptr, 10) : usual_count;

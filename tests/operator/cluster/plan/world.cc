@@ -18,7 +18,7 @@ World::World(std::int32_t replicas) : now(std::chrono::seconds(1'800'000'000)) {
 
 void World::Enter() {
   ModelState& state = model_.state;
-  const api::EtcdCluster& known = model_.variant().cluster;
+  const api::EtcdCluster& known = state.variant == 0 ? cluster : model_.variant().cluster;
   const bool same = state.variant != 0 && known.spec == cluster.spec &&
                     known.meta.annotations == cluster.meta.annotations &&
                     known.meta.deleted == cluster.meta.deleted &&
