@@ -13,7 +13,8 @@ struct Permission {
 };
 
 constexpr const char* kToPrune = "to remove those that a protected Helm release has dropped";
-constexpr auto kLaterPermissions = std::to_array<Permission>({
+constexpr auto kOptionalPermissions = std::to_array<Permission>({
+    {"list", "", "nodes", "to replace the pods of a failed node, and to spread and move members"},
     {"list", "quorate.dev", "etcdrestores", "for in-place restores"},
     {"list", "quorate.dev", "etcdtasks", "to run them"},
     {"list", "quorate.dev", "etcdusers", "to manage users"},
@@ -35,10 +36,13 @@ std::vector<std::string> FindMissingPermissions(kube::Client& client, const std:
   constexpr kube::Resource kReviews{"authorization.k8s.io", "v1", "selfsubjectaccessreviews",
                                     "SelfSubjectAccessReview", /*namespaced=*/false};
   std::vector<std::string> missing;
-  for (const Permission& one : kLaterPermissions) {
+  for (const Permission& one : kOptionalPermissions) {
     kube::Json review = {{"apiVersion", kReviews.ApiVersion()}, {"kind", kReviews.kind}};
-    review["spec"]["resourceAttributes"] = {
-        {"verb", one.verb}, {"group", one.group}, {"resource", one.resource}, {"namespace", ns}};
+    const bool is_namespaced = one.resource != kube::resources::kNodes.plural;
+    review["spec"]["resourceAttributes"] = {{"verb", one.verb},
+                                            {"group", one.group},
+                                            {"resource", one.resource},
+                                            {"namespace", is_namespaced ? ns : ""}};
     const auto answer = client.Create(kReviews, review);
     if (!answer.ok()) break;
     if (!kube::Flag(*answer, "/status/allowed"))

@@ -1,6 +1,7 @@
-// FindMissingPermissions: which of the permissions that were added after 0.1 the operator lacks.
+// FindMissingPermissions: which of its optional permissions the operator lacks.
 //
-// Users who keep their own RBAC rules may upgrade without them. Only later features need them.
+// Users who keep their own RBAC rules may upgrade without those of later features, and an
+// installation into one namespace cannot list Nodes.
 //
 // Thread: any.
 // Source: Kubernetes' reference of SelfSubjectAccessReview, authorization.k8s.io/v1.

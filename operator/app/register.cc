@@ -345,6 +345,7 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
   // Also those of others, which may select the members.
   loops.Watch(resources::kPodDisruptionBudgets, "", cluster, Labelled(api::kLabelCluster));
   loops.Watch(resources::kNodes, "", cluster, ClustersOnNode(cached));
+  loops.AllowForbidden(resources::kNodes);
   loops.Watch(resources::kEtcdTasks, "", cluster, Named("/spec/clusterRef/name"));
 
   loops.Watch(resources::kEtcdBackups, "", backup, Itself);

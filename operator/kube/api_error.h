@@ -52,6 +52,9 @@ inline bool IsConflict(const Error& error) {
 inline bool IsAlreadyExists(const Error& error) {
   return error.code == Code::kAlreadyExists;
 }
+inline bool IsForbidden(const Error& error) {
+  return error.code == Code::kPermissionDenied;
+}
 inline bool IsGone(const Error& error) {
   return error.code == Code::kOutOfRange;
 }

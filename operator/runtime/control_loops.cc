@@ -17,6 +17,9 @@ struct ControlLoops::Source {
   std::vector<std::pair<Controller*, Map>> targets;
   std::vector<std::unique_ptr<Reflector>> reflectors;
   bool is_needed = true;  // before any controller begins
+  bool may_be_forbidden = false;
+
+  bool IsWaived() const { return may_be_forbidden && reflectors.front()->access().forbidden; }
 
   void Enqueue(const kube::Json& changed) const {
     const kube::ObjectRef source = kube::RefOf(changed);
@@ -97,12 +100,27 @@ void ControlLoops::Watch(const kube::Resource& resource, const std::string& labe
   sources_.push_back(std::move(source));
 }
 
-void ControlLoops::MarkOptional(const kube::Resource& resource) {
+ControlLoops::Source& ControlLoops::SourceOf(const kube::Resource& resource) {
   const auto known = std::ranges::find_if(
       sources_, [&](const auto& source) { return source->resource == resource; });
   CHECK(known != sources_.end());
-  (*known)->is_needed = false;
+  return **known;
+}
+
+void ControlLoops::MarkOptional(const kube::Resource& resource) {
+  SourceOf(resource).is_needed = false;
   namespaces_.MakeOptional(resource);
+}
+
+void ControlLoops::AllowForbidden(const kube::Resource& resource) {
+  CHECK(!resource.namespaced);
+  Source& source = SourceOf(resource);
+  source.may_be_forbidden = true;
+  caches_.Guard(resource, [&source]() -> Status {
+    if (!source.IsWaived()) return {};
+    return Error{Code::kPermissionDenied,
+                 "the operator may not list " + std::string(source.resource.plural)};
+  });
 }
 
 void ControlLoops::AddChecks(Health& health) {
@@ -114,6 +132,7 @@ std::string ControlLoops::ReadinessProblem() const {
   const bool all_forbidden = namespaces_.AllForbidden();
   std::string problem;
   for (const auto& source : sources_) {
+    if (source->IsWaived()) continue;
     for (const auto& reflector : source->reflectors) {
       if (reflector->synced() || (!all_forbidden && namespaces_.IsLockedOut(reflector->ns()))) {
         continue;
@@ -191,7 +210,7 @@ bool ControlLoops::Pump(int rounds_max) {
 bool ControlLoops::synced() const {
   return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
-      if (namespaces_.IsLockedOut(reflector->ns())) return true;
+      if (namespaces_.IsLockedOut(reflector->ns()) || source->IsWaived()) return true;
       return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
     });
   });

@@ -53,6 +53,10 @@ class ControlLoops {
   // Lets the controllers start even if this kind cannot be listed because its CRD or RBAC
   // permission is missing. They watch it as soon as they can. REQUIRES: the kind is watched.
   void MarkOptional(const kube::Resource& resource);
+  // Lets the controllers start, and the process be ready, while it is forbidden to list this kind.
+  // Reads of the kind then fail with kPermissionDenied, so that no object seems to be gone.
+  // REQUIRES: the kind is watched, and is cluster-scoped.
+  void AllowForbidden(const kube::Resource& resource);
 
   Caches& caches() { return caches_; }
   void AddChecks(Health& health);
@@ -71,6 +75,7 @@ class ControlLoops {
   struct Source;
   class NamespaceFilter;
 
+  Source& SourceOf(const kube::Resource& resource);
   std::string ReadinessProblem() const;
   void RunReflector(Reflector& reflector);
   void RunWorker(Controller& controller);

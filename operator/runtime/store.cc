@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "foundation/base/check.h"
 
@@ -112,7 +113,17 @@ Store& Caches::Add(const kube::Resource& resource, const std::string& label_sele
   return *store;
 }
 
+void Caches::Guard(const kube::Resource& resource, std::function<Status()> check) {
+  guards_[resource] = std::move(check);
+}
+
+Status Caches::Check(const kube::Resource& resource) const {
+  const auto guard = guards_.find(resource);
+  return guard == guards_.end() ? Status() : guard->second();
+}
+
 Result<kube::Json> Caches::Get(const kube::Resource& resource, const kube::ObjectRef& ref) {
+  TRY(Check(resource));
   const auto it = stores_.find(resource);
   if (it == stores_.end()) return live_.Get(resource, ref);
   if (const auto object = it->second->Get(ref)) return *object;
@@ -123,6 +134,7 @@ Result<kube::Json> Caches::Get(const kube::Resource& resource, const kube::Objec
 Result<std::vector<kube::ObjectPtr>> Caches::List(const kube::Resource& resource,
                                                   std::string_view ns,
                                                   std::string_view label_selector) {
+  TRY(Check(resource));
   const auto it = stores_.find(resource);
   if (it == stores_.end()) return live_.List(resource, ns, label_selector);
   return it->second->List(ns, label_selector);
@@ -132,6 +144,7 @@ Result<std::vector<kube::ObjectPtr>> Caches::ListByField(const kube::Resource& r
                                                          std::string_view ns,
                                                          std::string_view pointer,
                                                          std::string_view value) {
+  TRY(Check(resource));
   const auto it = stores_.find(resource);
   if (it == stores_.end()) return live_.ListByField(resource, ns, pointer, value);
   return it->second->ListByField(ns, pointer, value);

@@ -64,6 +64,9 @@ class Caches : public kube::Reader {
   // Call before any read. REQUIRES: at most one store for each kind.
   Store& Add(const kube::Resource& resource, const std::string& label_selector);
 
+  // Reads of this kind fail while `check` does. Call before any read.
+  void Guard(const kube::Resource& resource, std::function<Status()> check);
+
   // If a store has only objects with certain labels, Get() asks the API server for an object that
   // the store does not have.
   Result<kube::Json> Get(const kube::Resource& resource, const kube::ObjectRef& ref) override;
@@ -74,8 +77,11 @@ class Caches : public kube::Reader {
                                                    std::string_view value) override;
 
  private:
+  Status Check(const kube::Resource& resource) const;
+
   kube::Reader& live_;
   std::map<kube::Resource, std::unique_ptr<Store>> stores_;
+  std::map<kube::Resource, std::function<Status()>> guards_;
 };
 
 }  // namespace quorate::op::runtime

@@ -65,6 +65,14 @@ Status ReadSlots(const plan::Desired& desired, kube::Reader& reader, plan::Obser
   return {};
 }
 
+// An operator that was installed into one namespace may not read Nodes and PersistentVolumes. The
+// facts about them then stay unset, which never counts against a member.
+Status AllowForbidden(const Status& read, plan::Observed& observed) {
+  if (read.ok() || !kube::IsForbidden(read.error())) return read;
+  observed.nodes_forbidden = true;
+  return {};
+}
+
 // Adds the facts about the pod's node.
 Status ReadNode(kube::Reader& reader, plan::PodFacts& pod) {
   if (pod.node.empty()) return {};
@@ -97,7 +105,7 @@ Status ReadPods(const plan::Desired& desired, kube::Reader& reader, bool by_pod_
       pod.pull.late_secret = failure->late_secret;
       pod.problem += failure->advice;
     }
-    TRY(ReadNode(reader, pod));
+    TRY(AllowForbidden(ReadNode(reader, pod), observed));
     const std::string ip = kube::Text(*object, "/status/podIP");
     if (!ip.empty() && pod.phase == plan::PodPhase::kRunning && !pod.terminating) {
       pod.endpoint = by_pod_ip ? model::ClientUrlAt(desired.cluster, ip)
@@ -169,12 +177,12 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
           volume.bound &&
           (desired.history.old_members.Has(volume.uid) ||
            (!volume.kept_for.empty() && !desired.history.last_restore.failure.empty()));
-      if (may_return) TRY(ReadVolumeNodes(reader, *object, volume));
+      if (may_return) TRY(AllowForbidden(ReadVolumeNodes(reader, *object, volume), observed));
       observed.stray_volumes.push_back(std::move(volume));
       continue;
     }
     if (volume.bound && (!slot->pod || slot->pod->node.empty())) {
-      TRY(ReadVolumeNodes(reader, *object, volume));
+      TRY(AllowForbidden(ReadVolumeNodes(reader, *object, volume), observed));
     }
     if (!volume.bound && !volume.lost) {
       volume.problem = ClassProblem(reader, *object, IsFormed(desired, observed));
@@ -294,7 +302,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
                                      api::kFinalizer) != meta.finalizers.end();
   TRY(ReadSlots(desired, reader, observed));
   TRY(ReadPods(desired, reader, options_.by_pod_ip, observed));
-  TRY(CountNodes(desired, reader, observed));
+  TRY(AllowForbidden(CountNodes(desired, reader, observed), observed));
   TRY(ReadVolumes(desired, reader, observed));
   CompareServerPods(desired, observed);
   TRY(ReadServices(desired, reader, observed));

@@ -268,6 +268,7 @@ struct Observed {
   std::int32_t member_nodes = 0;
   std::int32_t free_nodes = 0;
   std::set<std::string> free_zones;  // those of the free nodes
+  bool nodes_forbidden = false;      // so the facts about nodes are unset, also in pods and volumes
   RestoreSource restore;             // read only before the cluster is formed, or if it returns
   OutsideFacts outside;
   DataSourceFacts data_source;

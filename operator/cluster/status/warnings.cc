@@ -43,6 +43,7 @@ constexpr const char* kEvenMembers = "EvenNumberOfMembers";
 constexpr const char* kUpdateWaits = "UpdateWaits";
 constexpr const char* kWindows = "MaintenanceWindowsInvalid";
 constexpr const char* kNetworkPolicy = "NetworkPolicyMissing";
+constexpr const char* kNodesUnknown = "NodesUnknown";
 constexpr const char* kSpecIgnored = "SpecPartlyIgnored";
 
 // A member rejects writes when less than 64 MiB of its volume are free, and its two newest WAL
@@ -285,6 +286,21 @@ void WarnOfSettings(const View& view, Conditions& out) {
   if (!policy.empty()) out.Set(kNetworkPolicy, true, "CannotBeKept", policy);
 }
 
+// Only a pod that has a node shows that Nodes can be read.
+void WarnOfUnknownNodes(const View& view, Conditions& out) {
+  const auto is_scheduled = [](const MemberView& member) {
+    return member.pod() != nullptr && !member.pod()->node.empty();
+  };
+  if (view.observed().nodes_forbidden) {
+    out.Set(kNodesUnknown, true, "Forbidden",
+            "the operator may not read Nodes, so it does not replace the members and backup pods "
+            "of a failed node, move members before a drain, or check their spread over nodes and "
+            "zones; see docs/operate/namespace-install.md");
+  } else if (std::ranges::any_of(view.members(), is_scheduled)) {
+    out.Remove(kNodesUnknown);
+  }
+}
+
 void ReportUndoOption(const View& view, Conditions& out) {
   const auto undo = plan::UndoRecoveryChoice(view);
   if (!undo || plan::IsApproved(view, undo->id)) return out.Remove(kRecoveryCanBeUndone);
@@ -299,7 +315,7 @@ void SetWarnings(const View& view, const std::vector<api::Violation>& upkeep, Co
     for (const char* type :
          {kDrainHeld, kQuorumOnOneNode, kQuorumInOneZone, kSmallVolume, kVolumesFull, kDatabaseFull,
           kCertificates, kNewCa, kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy,
-          kSpecIgnored, kOldEtcd, kRecoveryCanBeUndone}) {
+          kSpecIgnored, kOldEtcd, kRecoveryCanBeUndone, kNodesUnknown}) {
       out.Remove(type);
     }
     return;
@@ -315,6 +331,7 @@ void SetWarnings(const View& view, const std::vector<api::Violation>& upkeep, Co
   WarnOfEvenMembers(view, out);
   WarnOfHeldUpdate(view, out);
   WarnOfSettings(view, out);
+  WarnOfUnknownNodes(view, out);
   WarnOfIgnoredSettings(view, upkeep, out);
   ReportUndoOption(view, out);
 }

@@ -24,9 +24,10 @@ bool IsOrphanedPod(const Json& pod) {
          (component == "backup" || component == "archive");
 }
 
-JobBlocked Terminating(const Json& pod) {
+JobBlocked Terminating(const Json& pod, api::Time now) {
   return {JobBlocked::Cause::kTerminating,
-          "the previous pod " + kube::Name(pod) + " is terminating"};
+          DescribeStuckPod(pod, now).value_or("the previous pod " + kube::Name(pod) +
+                                              " is terminating")};
 }
 
 }  // namespace
@@ -89,7 +90,8 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
   job.pod = *std::move(pod);
   if (IsOrphanedPod(job.pod)) TRY(Delete(job));
   if (kube::ControllerUid(job.pod) != owner_uid) return Job{};
-  job.state = kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod)) : ReadJob(job.pod);
+  job.state =
+      kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod, context_.Now())) : ReadJob(job.pod);
   auto* running = std::get_if<JobRunning>(&job.state);
   if (IsStrandedPod(context_.cached, job.pod)) {
     if (running != nullptr) running->problem = DescribeStrandedPod(job.pod);
@@ -104,7 +106,7 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
   running->problem += failure->advice;
   if (failure->late_secret.empty()) return job;
   TRY(Delete(job));
-  job.state = Terminating(job.pod);
+  job.state = Terminating(job.pod, context_.Now());
   return job;
 }
 
@@ -139,7 +141,7 @@ Result<Job> JobRunner::StartPod(const Json& owner, Json pod) {
   // An earlier reconcile may have created the pod, and stopped before it wrote the status.
   Job job = TRY(JobOf(kube::Uid(owner), existing));
   if (job.exists()) return job;
-  if (!existing || IsOrphanedPod(*existing)) return Job{Terminating(pod)};
+  if (!existing || IsOrphanedPod(*existing)) return Job{Terminating(pod, context_.Now())};
   return Job{JobBlocked{Cause::kNameTaken, "pod " + kube::Name(pod) +
                                                " already exists and does not belong to this " +
                                                kube::Text(owner, "/kind") + "; delete it"}};

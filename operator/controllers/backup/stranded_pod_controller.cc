@@ -109,6 +109,15 @@ std::string DescribeStrandedPod(const Json& pod) {
   return "node " + kube::Text(pod, "/spec/nodeName") + " of pod " + kube::Name(pod) + " has failed";
 }
 
+std::optional<std::string> DescribeStuckPod(const Json& pod, api::Time now) {
+  const auto due = api::ParseTime(kube::Text(pod, "/metadata/deletionTimestamp"));
+  const std::string node = kube::Text(pod, "/spec/nodeName");
+  if (!due || node.empty() || now < *due + std::chrono::minutes(1)) return std::nullopt;
+  return "pod " + kube::Name(pod) + " does not terminate; if its node " + node +
+         " is powered off, run: kubectl -n " + kube::Namespace(pod) + " delete pod " +
+         kube::Name(pod) + " --force";
+}
+
 Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
   // The cache has neither the pod's deadline nor its start time.
   const auto pod = TRY(kube::FindObject(context_.live, resources::kPods, ref));

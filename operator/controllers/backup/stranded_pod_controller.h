@@ -12,6 +12,9 @@
 // Thread: several workers, never two for one pod.
 #pragma once
 
+#include <optional>
+#include <string>
+
 #include "operator/controllers/context.h"
 #include "operator/runtime/controller.h"
 
@@ -22,6 +25,10 @@ bool IsStrandedPod(kube::Reader& cached, const kube::Json& pod);
 
 // "node NODE of pod POD has failed"
 std::string DescribeStrandedPod(const kube::Json& pod);
+
+// What to do about a pod that should have terminated a minute ago; nullopt for any other pod. It is
+// for an operator that does not see the node's failure.
+std::optional<std::string> DescribeStuckPod(const kube::Json& pod, api::Time now);
 
 class StrandedPodController : public runtime::Reconciler {
  public:

@@ -424,8 +424,12 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
       archive.blocker = options_.archives->BlockerOf(cluster);
       options_.archives->KeepWindow(cluster, context_.clock.WallNow(), archive);
     }
-    if (pod && backup::IsStrandedPod(context_.cached, *pod))
+    if (pod && backup::IsStrandedPod(context_.cached, *pod)) {
       archive.blocker = "the archive has stopped, because " + backup::DescribeStrandedPod(*pod);
+    } else if (const auto stuck =
+                   pod ? backup::DescribeStuckPod(*pod, context_.Now()) : std::nullopt) {
+      archive.blocker = "the archive has stopped, because " + *stuck;
+    }
     backup::AddArchive(archive, summary);
   }
   backup::WarnOfBlockedRun(backups, cluster, context_.Now(), summary);

@@ -210,5 +210,95 @@ TEST_F(NodeLossTest, ADeletionNamesTheNodeThatItWaitsFor) {
   EXPECT_THAT(kube::Text(scene_.Cluster(), "/status/message"), HasSubstr("delete node " + node));
 }
 
+// As when a namespace's administrator has installed the operator.
+class ForbiddenNodesTest : public NodeLossTest {
+ protected:
+  void SetUp() override {
+    scene_.StopOperator();
+    for (const char* kind : {"/nodes", "/persistentvolumes/", "/storageclasses"}) {
+      scene_.api.Inject(
+          {.target_part = kind, .status = 403, .times = 1'000'000, .reason = "Forbidden"});
+    }
+    scene_.StartOperator();
+    NodeLossTest::SetUp();
+    member_ = scene_.Ids().rbegin()->first;
+    node_ = NodeOf(member_);
+  }
+  std::string Message() const { return kube::Text(scene_.Cluster(), "/status/message"); }
+  void ForceDelete(const std::string& pod) {
+    scene_.api.Remove(resources::kPods, {"default", pod});
+  }
+
+  std::string member_;
+  std::string node_;
+};
+
+TEST_F(ForbiddenNodesTest, TheStatusSaysSoUntilThePermissionIsGranted) {
+  EXPECT_EQ(scene_.Condition("NodesUnknown"), "True");
+  EXPECT_EQ(kube::Text(scene_.Cluster(), "/status/summary"), "Ready");
+  scene_.api.ClearFaults();
+  EXPECT_TRUE(scene_.Until([&] { return scene_.Condition("NodesUnknown").empty(); }));
+}
+
+TEST_F(ForbiddenNodesTest, OnlyTheUserReplacesTheMemberOfAFailedNode) {
+  scene_.ChangeSpec([](Json& spec) { spec["repair"]["nodeLossAfter"] = "1m"; });
+  const auto members = scene_.Ids();
+  scene_.nodes.StopNode(node_);
+  scene_.Pass(290);
+  EXPECT_EQ(scene_.Ids(), members);
+  EXPECT_THAT(Message(), HasSubstr("may not read Nodes"));
+  ASSERT_THAT(Message(), HasSubstr("delete pvc " + member_ + "-data"));
+  scene_.api.Delete(resources::kPods, {"default", member_});  // Kubernetes evicts it
+  scene_.Pass(900);
+  EXPECT_EQ(scene_.Ids(), members);
+  EXPECT_THAT(Message(), HasSubstr("delete pod " + member_ + " --force"));
+  scene_.api.Delete(resources::kPersistentVolumeClaims, {"default", member_ + "-data"});
+  ASSERT_TRUE(scene_.Until([&] { return !scene_.Ids().contains(member_); })) << Message();
+  scene_.Pass(120);
+  EXPECT_EQ(scene_.Ids().size(), 3U) << Message();
+  EXPECT_THAT(Message(), HasSubstr("delete pod " + member_ + " --force"));
+  ForceDelete(member_);
+  EXPECT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  EXPECT_EQ(scene_.Violations(), "");
+}
+
+TEST_F(ForbiddenNodesTest, AVolumeDoesNotCountAsLostWhileItsNodeIsAway) {
+  const auto members = scene_.Ids();
+  scene_.nodes.RemoveNode(node_);
+  scene_.Pass(1200);
+  EXPECT_EQ(scene_.Ids(), members);
+  EXPECT_THAT(Message(), HasSubstr("may not read Nodes"));
+  scene_.nodes.AddNode(node_);
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  EXPECT_EQ(scene_.Ids(), members);
+}
+
+TEST_F(ForbiddenNodesTest, TheStatusLeadsToARecoveryAfterTheLossOfTwoNodes) {
+  const std::vector<std::string> lost = {scene_.Ids().begin()->first, member_};
+  for (const std::string& member : lost) scene_.nodes.StopNode(NodeOf(member));
+  scene_.Pass(900);
+  EXPECT_EQ(kube::Text(scene_.Cluster(), "/status/choices/0/action"), "");
+  ASSERT_THAT(Message(), HasSubstr("delete its member's PVC, and then its pod with --force"));
+  for (const std::string& member : lost) {
+    scene_.api.Delete(resources::kPersistentVolumeClaims, {"default", member + "-data"});
+    ForceDelete(member);
+  }
+  EXPECT_TRUE(scene_.Until([&] {
+    return kube::Text(scene_.Cluster(), "/status/choices/0/action") == "Recover";
+  })) << Message();
+}
+
+TEST_F(ForbiddenNodesTest, AnArchiverThatCannotTerminateIsReportedWithItsRemedy) {
+  const std::string node = StartArchive();
+  scene_.nodes.StopNode(node);
+  scene_.api.Delete(resources::kPods, {"default", "a-archive"});
+  scene_.Pass(600);
+  EXPECT_EQ(NodeOf("a-archive"), node);
+  EXPECT_THAT(scene_.Cluster()["status"]["conditions"].dump(),
+              HasSubstr("delete pod a-archive --force"));
+  ForceDelete("a-archive");
+  EXPECT_TRUE(scene_.Until([&] { return Runs("a-archive") && NodeOf("a-archive") != node; }));
+}
+
 }  // namespace
 }  // namespace quorate::op::app

@@ -99,7 +99,7 @@ Verdict ComeBackSealed(const View& view) {
   const PodFacts* pod = seed->pod();
   const std::string why = "the cluster is bootstrapped; its pod is being recreated";
   if (pod && pod->terminating) {
-    return kBootstrap.Wait(name, why, PodDeletionWait(*pod));
+    return kBootstrap.Wait(name, why, PodDeletionWait(view, *pod));
   }
   if (pod && (pod->phase == PodPhase::kPending || pod->phase == PodPhase::kRunning)) {
     return kBootstrap.WaitBriefly(view, name, why,
@@ -129,12 +129,12 @@ bool IsToBeAnother(const View& view, const MemberView& seed) {
 }
 
 // Removes everything that was made for a seed that is no longer wanted; its slot goes last.
-Verdict Discard(const MemberView& seed) {
+Verdict Discard(const View& view, const MemberView& seed) {
   const std::string& name = seed.name;
   const std::string why = seed.slot->object.spec.leave->message;
   const VolumeFacts* volume = seed.volume();
   if (const PodFacts* pod = seed.pod()) {
-    if (pod->terminating) return kBootstrap.Wait(name, why, PodDeletionWait(*pod));
+    if (pod->terminating) return kBootstrap.Wait(name, why, PodDeletionWait(view, *pod));
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, why, {"DeleteSlot " + name});
   }
   if (volume && volume->terminating) {
@@ -311,7 +311,7 @@ Verdict Bootstrap(const View& view) {
   const MemberView* seed = nullptr;
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr) continue;
-    if (member.leaving) return Discard(member);
+    if (member.leaving) return Discard(view, member);
     if (seed != nullptr || member.slot->object.spec.join_mode == api::JoinMode::kLearner) {
       return kBootstrap.Stop(
           "more than one EtcdMember exists although the cluster was never bootstrapped",

@@ -110,7 +110,7 @@ Verdict Finalize(const View& view) {
   if (Verdict offer = AwaitStores(view, kFinalize, why)) return offer;
   if (const PodFacts* pod = AnyPod(view)) {
     return kFinalize.Wait(pod->name, "the cluster is being deleted; its pods are stopped first",
-                          PodDeletionWait(*pod));
+                          PodDeletionWait(view, *pod));
   }
   if (Verdict volumes = DisposeOfVolumes(view)) return volumes;
   for (const MemberView& member : view.members()) {

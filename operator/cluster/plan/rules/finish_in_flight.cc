@@ -20,6 +20,7 @@
 #include "operator/cluster/plan/rules/bootstrap.h"
 #include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/migration.h"
+#include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/succession.h"
 #include "operator/cluster/plan/server_kind.h"
 
@@ -109,7 +110,7 @@ Verdict CleanUp(const View& view, const MemberView& member) {
     }
     if (pod->node_silent_since) return WaitForSilentNode(member, *pod);
     return plans.Wait(member.name, gone + "; its pod is being stopped",
-                      "pod " + pod->name + " to terminate");
+                      PodDeletionWait(view, *pod));
   }
   const VolumeFacts* volume = member.volume();
   if (volume && !volume->terminating && !volume->retained) {

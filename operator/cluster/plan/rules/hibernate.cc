@@ -60,7 +60,7 @@ Verdict Hibernate(const View& view) {
   Verdict offer = AwaitStores(view, kHibernate, reason);
   if (offer && (offer->step() || !AsksToReopen(view))) return offer;
   if (AsksToReopen(view)) return AwaitReopening(view, reason);
-  if (stopping) return kHibernate.Wait(stopping->name, reason, PodDeletionWait(*stopping));
+  if (stopping) return kHibernate.Wait(stopping->name, reason, PodDeletionWait(view, *stopping));
   if (doomed) {
     return kHibernate.Wait(
         doomed->name,

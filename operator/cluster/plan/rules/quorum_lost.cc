@@ -39,7 +39,12 @@ std::string WaitForNodes(const std::vector<std::string>& nodes) {
          " off and run: kubectl delete node " + strings::Join(nodes, " ");
 }
 
-std::string DescribeGracePeriod(const View& view) {
+// When a volume that cannot be reached counts as lost.
+std::string DescribeVolumeLoss(const View& view) {
+  if (view.observed().nodes_forbidden) {
+    return "; the operator may not read Nodes, so if a machine is powered off for good, delete its "
+           "member's PVC, and then its pod with --force";
+  }
   const auto is_stranded = [&](const MemberView& member) {
     return view.IsVoter(member) && member.volume() && member.volume()->no_usable_node;
   };
@@ -51,7 +56,7 @@ std::string DescribeGracePeriod(const View& view) {
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   const std::vector<std::string> nodes = SilentNodes(view);
   std::string restart = nodes.empty()
-                            ? "members to restart on their volumes" + DescribeGracePeriod(view)
+                            ? "members to restart on their volumes" + DescribeVolumeLoss(view)
                             : WaitForNodes(nodes);
   for (const MemberView& member : view.members()) restart += DescribeDelayedUpdate(view, member);
   if (!view.desired().history.old_members.returning.empty()) {
@@ -62,7 +67,7 @@ std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   }
   if (outlook.failed.empty() || view.list_known()) return restart;
   if (!outlook.IsPermanentlyLost())
-    return nodes.empty() ? "the other members to respond" + DescribeGracePeriod(view)
+    return nodes.empty() ? "the other members to respond" + DescribeVolumeLoss(view)
                          : WaitForNodes(nodes);
   const MemberView* survivor = outlook.survivor;
   if (!outlook.undecided.empty()) {

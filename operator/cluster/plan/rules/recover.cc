@@ -73,7 +73,7 @@ Verdict StopOtherMembers(const View& view, const MemberView& survivor) {
       return kRecover.Act(DeletePod{pod->name, pod->uid}, member.name, why,
                           {"CreatePod " + survivor.name + " as the only member"});
     }
-    if (!wait) wait = kRecover.Wait(member.name, why, PodDeletionWait(*pod));
+    if (!wait) wait = kRecover.Wait(member.name, why, PodDeletionWait(view, *pod));
   }
   return wait;
 }
@@ -122,7 +122,7 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
     if (Verdict record = RecordOthers(view, survivor)) return record;
     return WaitIfRefused(view, kRecover.Act(alone, name, why, {"CreateSlot for new members"}));
   }
-  if (pod->terminating) return kRecover.Wait(name, why, PodDeletionWait(*pod));
+  if (pod->terminating) return kRecover.Wait(name, why, PodDeletionWait(view, *pod));
   const bool ended = pod->phase == PodPhase::kFailed || pod->phase == PodPhase::kSucceeded;
   if (!pod->recovers || ended) {
     return WaitIfRefused(view, kRecover.Act(DeletePod{pod->name, pod->uid, alone}, name, why,

@@ -30,6 +30,7 @@ bool IsLost(const View& view, const MemberView& member, Cause cause) {
       // A pod cannot start without its volume, and a node that responds would report a start.
       // A PVC that is only being deleted still has its data.
       if (pod != nullptr && pod->phase == PodPhase::kPending && !pod->node_silent_since &&
+          !view.observed().nodes_forbidden &&
           (member.volume() == nullptr || !member.volume()->terminating))
         return true;
       return pod == nullptr || pod->node.empty() || pod->phase == PodPhase::kFailed ||
@@ -164,8 +165,12 @@ bool IsRecoveringFromSurvivor(const View& view) {
   return OnlyMember(view) != nullptr && std::ranges::any_of(view.members(), IsLeftBehind);
 }
 
-std::string PodDeletionWait(const PodFacts& pod) {
+std::string PodDeletionWait(const View& view, const PodFacts& pod) {
   std::string text = "pod " + pod.name + " to terminate";
+  if (view.observed().nodes_forbidden && !pod.node.empty()) {
+    return text + "; only if its node " + pod.node + " is powered off, run: kubectl -n " +
+           view.desired().ns() + " delete pod " + pod.name + " --force";
+  }
   if (!pod.node_silent_since) return text;
   return text + "; its node " + pod.node +
          " is unreachable: bring it back, or, if the volume can attach elsewhere, " +

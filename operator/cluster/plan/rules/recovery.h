@@ -57,5 +57,5 @@ bool IsLeftBehind(const MemberView& member);
 bool IsRecoveringFromSurvivor(const View& view);
 
 // "pod b to terminate", and what to do if its node is unreachable.
-std::string PodDeletionWait(const PodFacts& pod);
+std::string PodDeletionWait(const View& view, const PodFacts& pod);
 }  // namespace quorate::op::plan

@@ -38,7 +38,7 @@ Verdict ForMember(const View& view, const MemberView& member) {
   const bool may_be_member = member.joined || (no_records && member.volume() != nullptr);
   if (!may_be_member || !FailureEvidence(view, member).empty()) return std::nullopt;
   if (pod && pod->terminating) {
-    return kRecreate.Wait(name, name + " has no running pod", PodDeletionWait(*pod));
+    return kRecreate.Wait(name, name + " has no running pod", PodDeletionWait(view, *pod));
   }
   if (pod) return std::nullopt;
   if (member.volume()->terminating) {

@@ -132,10 +132,12 @@ std::string RecoveryOrReplacement(const View& view, const MemberView& member) {
   }
   const bool node_is_away = (member.pod() && member.pod()->node_silent_since) ||
                             (member.volume() && member.volume()->no_usable_node);
-  if (node_is_away && member.volume()) {
-    return "the member to recover; it is not replaced because spec.repair.nodeLossAfter is 0s. To "
-           "replace it: kubectl -n " +
-           view.desired().ns() + " delete pvc " + member.volume()->name + " --wait=false";
+  if ((node_is_away || view.observed().nodes_forbidden) && member.volume()) {
+    const std::string why =
+        node_is_away ? "it is not replaced because spec.repair.nodeLossAfter is 0s"
+                     : "the operator may not read Nodes, and cannot see if one has failed";
+    return "the member to recover; " + why + ". To replace it: kubectl -n " + view.desired().ns() +
+           " delete pvc " + member.volume()->name + " --wait=false";
   }
   return "the member to recover; it is replaced only if it loses its data or node, or keeps "
          "crashing";

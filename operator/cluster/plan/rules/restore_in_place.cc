@@ -115,7 +115,8 @@ Verdict StopPods(const View& view, const std::string& why) {
     if (!pod.terminating) return kRestoreInPlace.Act(DeletePod{pod.name, pod.uid}, pod.name, stops);
   }
   const PodFacts* pod = AnyTerminatingPod(view);
-  return pod == nullptr ? Verdict() : WaitExclusively(pod->name, stops, PodDeletionWait(*pod));
+  return pod == nullptr ? Verdict()
+                        : WaitExclusively(pod->name, stops, PodDeletionWait(view, *pod));
 }
 
 Verdict RemoveSlot(const MemberView& member, const std::string& why) {
@@ -201,13 +202,13 @@ Verdict RemoveLeftovers(const View& view) {
     if (member.slot == nullptr || !over) continue;
     const PodFacts* pod = member.pod();
     if (pod == nullptr) return RemoveSlot(member, why);
-    if (pod->terminating) return WaitExclusively(member.name, why, PodDeletionWait(*pod));
+    if (pod->terminating) return WaitExclusively(member.name, why, PodDeletionWait(view, *pod));
     return kRestoreInPlace.Act(DeletePod{pod->name, pod->uid}, member.name, why);
   }
   if (view.formed()) return std::nullopt;  // RecordLostSlot does it
   for (const PodFacts& pod : view.observed().stray_pods) {
     if (pod.name == seed) continue;
-    if (pod.terminating) return WaitExclusively(pod.name, why, PodDeletionWait(pod));
+    if (pod.terminating) return WaitExclusively(pod.name, why, PodDeletionWait(view, pod));
     return kRestoreInPlace.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
   }
   return std::nullopt;

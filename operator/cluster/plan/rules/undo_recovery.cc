@@ -26,8 +26,8 @@ constexpr PlanMaker kUndo{kUndoRule, api::Operation::kRecover};
 constexpr const char* kUndoReason = "the cluster is reverting to its old members";
 
 // Waits while no other rule may start or remove a member.
-Plan WaitForTermination(const PodFacts& pod, const std::string& reason) {
-  return kUndo.Wait<WaitingExclusively>(pod.name, reason, PodDeletionWait(pod));
+Plan WaitForTermination(const View& view, const PodFacts& pod, const std::string& reason) {
+  return kUndo.Wait<WaitingExclusively>(pod.name, reason, PodDeletionWait(view, pod));
 }
 
 bool IsAmong(const std::vector<model::FormerVolume>& volumes, const VolumeFacts* volume) {
@@ -40,7 +40,7 @@ bool IsAmong(const std::vector<model::FormerVolume>& volumes, const VolumeFacts*
 Verdict RemoveLeftBehind(const View& view, const MemberView& member) {
   const std::string why = member.name + " is an old member that the cluster no longer uses";
   if (const PodFacts* pod = member.pod()) {
-    if (pod->terminating) return WaitForTermination(*pod, why);
+    if (pod->terminating) return WaitForTermination(view, *pod, why);
     return kUndo.Act(DeletePod{pod->name, pod->uid}, member.name, why);
   }
   if (!member.leaving) {
@@ -75,7 +75,7 @@ Verdict KeepApart(const View& view) {
       continue;
     }
     const std::string why = pod.name + " is an old member that the cluster no longer uses";
-    if (pod.terminating) return WaitForTermination(pod, why);
+    if (pod.terminating) return WaitForTermination(view, pod, why);
     return kUndo.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
@@ -157,7 +157,7 @@ Verdict StopAllPods(const View& view) {
     if (!pod.terminating) return kUndo.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
     terminating = &pod;
   }
-  return terminating == nullptr ? Verdict() : WaitForTermination(*terminating, why);
+  return terminating == nullptr ? Verdict() : WaitForTermination(view, *terminating, why);
 }
 
 // Returns the record after the swap. Every volume of the current members is left behind, including
