@@ -26,7 +26,13 @@ server:
 # OpenShift and "fixed" elsewhere.
 userIDs: fixed
 
-# The namespaces that the operator watches and gets RBAC permissions for. If the list is empty, it watches all of them.
+# What the release installs. "full" is everything. "namespace" is an operator without any cluster-wide object or
+# permission, which a namespace's administrator can install. "prerequisites" is what such operators need once: the CRDs,
+# the admission policies and the users' roles. It also lets the built-in role admin grant the operator's permissions.
+mode: full
+
+# The namespaces that the operator watches and gets RBAC permissions for. If the list is empty, it watches all of them,
+# or only its own with mode "namespace".
 watchNamespaces: []
 
 # The number of operator pods. With two or more, one is elected leader and the others stand by.

@@ -14,10 +14,14 @@ HELM = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache/quorate")) / "
 READING = {"get", "list", "watch"}
 
 
+def objects(values: str) -> list[dict[str, Any]]:
+    text = subprocess.check_output([HELM, "template", "x", CHART, "--set", values])
+    return [one for one in yaml.safe_load_all(text) if one]
+
+
 def rules(values: str) -> list[tuple[dict[str, Any], dict[str, Any]]]:
     """Returns each rule with the metadata of its role."""
-    text = subprocess.check_output([HELM, "template", "x", CHART, "--set", f"crds.install=false,{values}"])
-    return [(one["metadata"], rule) for one in yaml.safe_load_all(text) if one for rule in one.get("rules", [])]
+    return [(one["metadata"], rule) for one in objects(f"crds.install=false,{values}") for rule in one.get("rules", [])]
 
 
 class PermissionsTest(unittest.TestCase):
@@ -29,10 +33,21 @@ class PermissionsTest(unittest.TestCase):
         self.assertEqual(scopes, {"a", "b"})
         self.assertEqual({verb for role, rule in granted if "namespace" not in role for verb in rule["verbs"]}, READING)
 
+    def test_a_namespaced_release_has_only_objects_of_its_namespace(self) -> None:
+        found = objects("mode=namespace,metrics.monitors.enabled=true,metrics.rules.enabled=true")
+        self.assertEqual({one["metadata"].get("namespace") for one in found}, {"default"})
+        (deployment,) = (one for one in found if one["kind"] == "Deployment")
+        self.assertIn("--namespaces=default", deployment["spec"]["template"]["spec"]["containers"][0]["args"])
+
+    def test_the_prerequisites_bind_nobody_and_run_nothing(self) -> None:
+        found = objects("mode=prerequisites,metrics.monitors.enabled=true,metrics.dashboard.enabled=true")
+        policies = {"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"}
+        self.assertEqual({one["kind"] for one in found}, {"CustomResourceDefinition", "ClusterRole"} | policies)
+
     def test_editors_write_no_members_and_no_status(self) -> None:
         written = " ".join(
             resource
-            for role, rule in rules("rbac.aggregate=true")
+            for role, rule in rules("mode=full") + rules("mode=prerequisites")
             if "rbac.authorization.k8s.io/aggregate-to-edit" in role["labels"] and set(rule["verbs"]) - READING
             for resource in rule["resources"]
         )

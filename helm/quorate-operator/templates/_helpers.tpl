@@ -6,6 +6,22 @@ in tests/helm/values-3178d3e.yaml must therefore fall back to the default of val
 {{- default "fixed" .Values.userIDs }}
 {{- end }}
 
+{{- /* Non-empty if the release has the operator. */}}
+{{- define "quorate.hasOperator" -}}
+{{- if ne (toString .Values.mode) "prerequisites" }}yes{{ end }}
+{{- end }}
+
+{{- /* Non-empty if the release has cluster-wide objects. */}}
+{{- define "quorate.hasClusterObjects" -}}
+{{- if ne (toString .Values.mode) "namespace" }}yes{{ end }}
+{{- end }}
+
+{{- /* The watched namespaces, as JSON. An empty list means all of them. */}}
+{{- define "quorate.watchNamespaces" -}}
+{{- $own := eq (toString .Values.mode) "namespace" | ternary (list .Release.Namespace) list }}
+{{- default $own .Values.watchNamespaces | toJson }}
+{{- end }}
+
 {{- /* Non-empty if the ServiceMonitors are enabled. */}}
 {{- define "quorate.monitors" -}}
 {{- with .Values.metrics.monitors }}{{ if .enabled }}yes{{ end }}{{ end }}

@@ -1,3 +1,4 @@
+{{- if include "quorate.hasOperator" . -}}
 {{- /* The values of an older release lack the ports (--reuse-values). */ -}}
 {{- $metricsPort := (.Values.metrics).port | default 8080 | int -}}
 {{- $healthPort := (.Values.healthProbe).port | default 8081 | int -}}
@@ -54,7 +55,7 @@ spec:
         {{- if ne $healthPort 8081 }}
         - --health-probe-bind-address=:{{ $healthPort }}
         {{- end }}
-        {{- with .Values.watchNamespaces }}
+        {{- with include "quorate.watchNamespaces" . | fromJsonArray }}
         - --namespaces={{ join "," . }}
         {{- end }}
         env:
@@ -115,4 +116,5 @@ spec:
   - name: metrics
     port: {{ $metricsPort }}
     targetPort: metrics
+{{- end }}
 {{- end }}

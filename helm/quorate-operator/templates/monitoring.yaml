@@ -1,3 +1,4 @@
+{{- if include "quorate.hasOperator" . }}
 {{- if include "quorate.monitors" . }}
 {{- with .Values.metrics.monitors }}
 # Scrapes the operator. honorLabels keeps the namespace label of its metrics, which is the cluster's namespace.
@@ -27,9 +28,9 @@ metadata:
   {{- include "quorate.metadata" (dict "chart" $ "labels" .labels) | nindent 2 }}
 spec:
   namespaceSelector:
-    {{- if $.Values.watchNamespaces }}
+    {{- with include "quorate.watchNamespaces" $ | fromJsonArray }}
     matchNames:
-      {{- toYaml $.Values.watchNamespaces | nindent 6 }}
+      {{- toYaml . | nindent 6 }}
     {{- else }}
     any: true
     {{- end }}
@@ -61,5 +62,6 @@ metadata:
 data:
   quorate.json: |
     {{- $.Files.Get "files/dashboard.json" | trim | nindent 4 }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if ne (toString .Values.deletionProtection) "false" }}
+{{- if and (ne (toString .Values.deletionProtection) "false") (include "quorate.hasClusterObjects" .) }}
 # Rejects the deletion of an EtcdCluster whose spec.deletionProtection is true.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

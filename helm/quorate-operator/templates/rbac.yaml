@@ -92,10 +92,9 @@ subjects:
   name: {{ include "quorate.serviceAccount" . }}
   namespace: {{ .Release.Namespace }}
 {{- end }}
-{{- if .Values.rbac.create }}
+{{- if and .Values.rbac.create (include "quorate.hasOperator" .) }}
 # Permissions in the watched namespaces. The operator cannot list Secrets or exec into pods.
-{{- if .Values.watchNamespaces }}
-{{- range .Values.watchNamespaces }}
+{{- range include "quorate.watchNamespaces" . | fromJsonArray }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -118,7 +117,7 @@ roleRef:
   name: {{ include "quorate.fullname" $ }}-clusters
 {{ include "quorate.subjects" $ }}
 {{- end }}
-{{- end }}
+{{- if include "quorate.hasClusterObjects" . }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -152,6 +151,7 @@ roleRef:
   kind: ClusterRole
   name: {{ include "quorate.fullname" . }}
 {{ include "quorate.subjects" . }}
+{{- end }}
 ---
 # The Lease for leader election, and the operator's own pod, whose image and pull Secrets other pods get.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -179,7 +179,8 @@ roleRef:
   kind: Role
   name: {{ include "quorate.fullname" . }}
 {{ include "quorate.subjects" . }}
-{{- if .Values.rbac.aggregate }}
+{{- end }}
+{{- if and .Values.rbac.create .Values.rbac.aggregate (include "quorate.hasClusterObjects" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -207,5 +208,15 @@ rules:
 - apiGroups: [quorate.dev]
   resources: [etcdclusters/scale]
   verbs: [get, update, patch]
+{{- if not (include "quorate.hasOperator" .) }}
+---
+# Kubernetes lets a namespace's administrator grant only the permissions that they have themselves.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ include "quorate.fullname" . }}-admin
+  {{- include "quorate.metadata" (dict "chart" . "labels" (dict "rbac.authorization.k8s.io/aggregate-to-admin" "true")) | nindent 2 }}
+rules:
+{{ include "quorate.rules" . }}
 {{- end }}
 {{- end }}

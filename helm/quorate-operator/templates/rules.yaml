@@ -1,5 +1,5 @@
 {{- with .Values.metrics.rules }}
-{{- if .enabled }}
+{{- if and .enabled (include "quorate.hasOperator" $) }}
 {{- $docs := default "docs" .docsURL | trimSuffix "/" }}
 {{- $backupAge := mul (default 26 .backupAgeHours) 3600 }}
 apiVersion: monitoring.coreos.com/v1
