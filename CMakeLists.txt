@@ -20,4 +20,5 @@ add_subdirectory(backup)
 add_subdirectory(operator)
 add_subdirectory(ctl)
 add_subdirectory(tests)
+include(QuorateStatic)    # static programs for any Linux
 include(QuorateInstall)   # cmake --install and Debian packages

@@ -12,6 +12,7 @@
 # lint        clang-format, clang-tidy and shellcheck
 # fuzz        the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
 # release     what deploy/release.sh needs besides build and cluster: a compiler and an emulator for arm64, and skopeo
+# compose     Docker Compose, for the test of the manual's Compose file
 # postgresql  PostgreSQL, for the test with Patroni
 # strace      strace, with which a test stalls the disk of a pod
 # --check      installs nothing; lists the missing packages and exits 1 if there are any
@@ -72,6 +73,7 @@ PACKAGES_tests=("${SCRIPT_TOOLS[@]}" bc=bc git=git iproute2=ip tzdata=share/zone
 PACKAGES_strace=(strace=strace)
 PACKAGES_extended=(nodejs=node npm=npm python3-pip=pip3 iptables=iptables e2fsprogs=mkfs.ext4 "${PACKAGES_strace[@]}")
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
+PACKAGES_compose=(docker-compose)
 PACKAGES_postgresql=(postgresql)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck git=git python3-pip=pip3)
 if grep -qsx VERSION_CODENAME=bookworm /etc/os-release; then

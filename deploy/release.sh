@@ -100,6 +100,7 @@ main() {
   [ -z "$PUSH" ] || check_signing_key
   build_programs
   package_debs
+  package_archives
   package_images
   package_charts
   package_plugin

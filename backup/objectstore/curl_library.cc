@@ -50,7 +50,8 @@ Result<CurlLibrary> LoadOnce() {
 
 }  // namespace
 
-Result<const CurlLibrary*> CurlLibrary::Load() {
+// deploy/static/linked_curl.cc replaces this function.
+[[gnu::weak]] Result<const CurlLibrary*> CurlLibrary::Load() {
   static const Result<CurlLibrary> library = LoadOnce();
   if (!library.ok()) return library.error();
   return &*library;

@@ -10,6 +10,9 @@
 
 #include <curl/curl.h>
 
+#include <optional>
+#include <string>
+
 #include "foundation/base/result.h"
 
 namespace quorate::backup::objectstore {
@@ -28,6 +31,7 @@ struct CurlLibrary {
   decltype(&curl_slist_append) slist_append = nullptr;
   decltype(&curl_slist_free_all) slist_free_all = nullptr;
   decltype(&curl_getdate) getdate = nullptr;
+  std::optional<std::string> ca_file;  // the system's CAs, if the library does not know their place
 
   // The library stays loaded, so the pointer stays valid. Errors: kInternal, when it is not
   // installed.

@@ -350,6 +350,8 @@ class CurlHttp final : public StoreHttp {
     if (!options_.ca.empty()) {
       curl_blob ca{const_cast<char*>(options_.ca.data()), options_.ca.size(), CURL_BLOB_COPY};
       curl_.easy_setopt(easy_, CURLOPT_CAINFO_BLOB, &ca);
+    } else if (curl_.ca_file) {
+      curl_.easy_setopt(easy_, CURLOPT_CAINFO, curl_.ca_file->c_str());
     }
     if (method == "HEAD") {
       curl_.easy_setopt(easy_, CURLOPT_NOBODY, 1L);

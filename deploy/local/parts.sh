@@ -17,6 +17,7 @@
 # actionlint  the linter for GitHub Actions workflows (for tests only)
 # prometheus  the Prometheus server (for tests only)
 # promtool    checks and tests alerting rules (for tests only)
+# kubeadm     writes the manifest of a static pod (for tests only)
 # registry    a container registry (for tests only)
 # krew        the package manager for kubectl plugins (for tests only)
 # --download  only downloads the sources, so that the download can overlap with another build
@@ -214,6 +215,7 @@ kubernetes_programs() {
 
 group_control_plane() { kubernetes_programs control_plane kubernetes-server kube-{apiserver,controller-manager,scheduler}; }
 group_node() { kubernetes_programs node kubernetes-node kubelet kube-proxy; }
+group_kubeadm() { kubernetes_programs kubeadm kubernetes-node kubeadm; }
 group_kubernetes() { group_control_plane; group_node; }
 
 # CoreDNS with the plugins that the cluster's Corefile names (lib/control_plane.sh), not with all of them: those for clouds

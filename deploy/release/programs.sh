@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# programs.sh: compiles the programs of a release, and makes their Debian packages. Sourced by release.sh.
+# programs.sh: compiles the programs of a release, and makes their Debian packages and static archives. Sourced by release.sh.
 
 PROGRAMS=(quorate-server quoratectl quorate-operator)
 
@@ -51,4 +51,11 @@ package_debs() {
   done
 }
 
-embedded_packages() { "$ROOT/deploy/linked-packages.sh" | sed -n 's/^Package: //p'; }
+package_archives() {
+  local arch
+  for arch in "${ARCHITECTURES[@]}"; do "$ROOT/deploy/static.sh" "$arch" "$OUT" >/dev/null; done
+}
+
+embedded_packages() {
+  { "$ROOT/deploy/linked-packages.sh" && "$ROOT/deploy/linked-packages.sh" --static; } | sed -n 's/^Package: //p' | sort -u
+}

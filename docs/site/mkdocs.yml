@@ -89,6 +89,7 @@ nav:
       - TLS certificates: operate/tls.md
       - Authentication, users and roles: operate/authentication.md
       - Kubernetes RBAC: operate/rbac.md
+      - Installing into one namespace: operate/namespace-install.md
       - Network policy: operate/network-policy.md
       - Maintenance tasks: operate/tasks.md
       - Fleets: operate/fleets.md
@@ -179,6 +180,7 @@ nav:
       - reference/versions.md
   - Standalone:
       - standalone/index.md
+      - standalone/containers.md
       - standalone/tls.md
       - standalone/authentication.md
       - standalone/discovery.md

@@ -33,13 +33,7 @@ std::string VariableOr(const char* name, const char* fallback) {
 
 std::vector<std::string> SystemCaFiles(io::Disk& disk) {
   std::vector<std::string> files;
-  if (const std::string chosen = VariableOr("SSL_CERT_FILE", ""); !chosen.empty()) {
-    files.push_back(chosen);
-  } else {
-    const auto* const bundle = std::ranges::find_if(
-        kSystemBundles, [&disk](std::string_view path) { return disk.Stat(path).ok(); });
-    if (bundle != kSystemBundles.end()) files.emplace_back(*bundle);
-  }
+  if (auto bundle = FindSystemCaBundle(disk)) files.push_back(*std::move(bundle));
   const std::string directories = VariableOr("SSL_CERT_DIR", "/etc/ssl/certs:/etc/pki/tls/certs");
   for (const std::string& directory : strings::Split(directories, ':')) {
     const Result<std::vector<std::string>> names = disk.List(directory);
@@ -50,6 +44,14 @@ std::vector<std::string> SystemCaFiles(io::Disk& disk) {
 }
 
 }  // namespace
+
+std::optional<std::string> FindSystemCaBundle(io::Disk& disk) {
+  if (std::string chosen = VariableOr("SSL_CERT_FILE", ""); !chosen.empty()) return chosen;
+  const auto* const bundle = std::ranges::find_if(
+      kSystemBundles, [&disk](std::string_view path) { return disk.Stat(path).ok(); });
+  if (bundle == kSystemBundles.end()) return std::nullopt;
+  return std::string(*bundle);
+}
 
 CertPool::CertPool(std::vector<CertificateHandle> certificates) {
   for (CertificateHandle& certificate : certificates) Add(ParseCertificate(std::move(certificate)));

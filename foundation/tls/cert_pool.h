@@ -6,12 +6,17 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "foundation/io/disk.h"
 #include "foundation/tls/parsed_certificate.h"
 
 namespace quorate::tls {
+
+// $SSL_CERT_FILE, or else the distribution's bundle of CAs.
+std::optional<std::string> FindSystemCaBundle(io::Disk& disk);
 
 class CertPool {
  public:

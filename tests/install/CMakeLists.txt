@@ -7,3 +7,9 @@ foreach(name host quickstart tools tour_checks)
   add_test(NAME install.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
   set_tests_properties(install.${name} PROPERTIES LABELS unit TIMEOUT 60)
 endforeach()
+
+if(CMAKE_BUILD_TYPE STREQUAL Release AND NOT QUORATE_SANITIZE)
+  add_test(NAME install.hardening COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/hardening.py $<TARGET_FILE:quorate-server>
+    $<TARGET_FILE:quoratectl> $<TARGET_FILE:quorate-operator>)
+  set_tests_properties(install.hardening PROPERTIES LABELS "unit;extended" TIMEOUT 300 COST 30)
+endif()

@@ -11,6 +11,7 @@ trap '[ -z "${SERVER:-}" ] || kill "$SERVER" 2>/dev/null; wait; rm -rf "$WORK"' 
 fail() { printf 'arm64: %s\n' "$*" >&2; exit 1; }
 
 "$ROOT/deploy/arm64.sh" quorate-server quoratectl base_test wal_test raft_test mvcc_test
+"$ROOT/tests/install/hardening.py" "$BUILD"/bin/{quorate-server,quoratectl}
 "${QEMU[@]}" "$BUILD/tests/base_test" --gtest_brief=1 --gtest_filter='Crc*' || fail "the CRC is wrong"
 ctest --test-dir "$BUILD" --output-on-failure --no-tests=error --timeout 1800 -j 2 -R '^(wal|raft|mvcc)$' || fail "unit tests"
 

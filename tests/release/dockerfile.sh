@@ -9,16 +9,11 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$ROOT/deploy/lib/debian.sh"
 BASE=docker.io/library/debian:trixie-slim
 WORK=$(mktemp -d)
+# shellcheck source=docker_daemon.sh
+. "$ROOT/tests/release/docker_daemon.sh"
 
 fail() { printf 'dockerfile: %s\n' "$*" >&2; exit 1; }
-clean_up() {
-  [ -z "${DAEMON:-}" ] || kill "$DAEMON" 2>/dev/null
-  [ -z "${RUNTIME:-}" ] || { wait "$DAEMON" || true; kill "$RUNTIME"; }
-  wait
-  cut -d' ' -f2 /proc/self/mounts | { grep "^$WORK/" || true; } | sort -r | xargs -r umount
-  rm -rf "$WORK"
-}
-trap clean_up EXIT
+trap stop_docker EXIT
 
 "$ROOT/deploy/packages.sh" cluster >&2
 # shellcheck disable=SC2016  # the inner shell expands these
@@ -26,26 +21,8 @@ trap clean_up EXIT
   images=${QUORATE_CACHE:-$HOME/.cache/quorate}/images
   STORAGE_DRIVER=vfs buildah --root "$images/store" --runroot "$images/run" push --quiet "$1" "docker-archive:$2:$1"' \
   "$ROOT/deploy" "$BASE" "$WORK/base.tar"
-cd "$WORK"
-unpack_debian_package docker.io docker
-[ -x docker/usr/bin/docker ] || unpack_debian_package docker-cli docker  # Debian 13
-export PATH=$WORK/docker/usr/sbin:$WORK/docker/usr/bin:$PATH DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
-export DOCKER_BUILDKIT=0
-
-mkdir client && echo "{}" >client/config.json
-printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]\n' >containerd.toml
-containerd --config containerd.toml --root "$WORK/containerd" --state "$WORK/containerd-state" \
-  --address "$WORK/containerd.sock" 2>containerd.log &
-RUNTIME=$!
-echo '{}' >daemon.json
-if [[ $(dockerd --version) == *" 20."* ]]; then  # later versions reject these settings
-  printf '{"deprecated-key-path": "%s/key.json", "oom-score-adjust": 0}\n' "$WORK" >daemon.json
-fi
-dockerd --config-file daemon.json --host "$DOCKER_HOST" --containerd "$WORK/containerd.sock" --data-root "$WORK/data" \
-  --exec-root "$WORK/exec" --pidfile "$WORK/docker.pid" --bridge none --iptables=false --ip-forward=false --ip-masq=false \
-  2>docker.log &
-DAEMON=$!
-timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.5; done' || { tail docker.log >&2; fail "dockerd does not start"; }
+install_docker
+start_docker --bridge none --iptables=false --ip-forward=false --ip-masq=false
 
 # This daemon has no bridge, so builds use the host's network.
 docker() { if [ "$1" = build ]; then command docker build --network host "${@:2}"; else command docker "$@"; fi; }

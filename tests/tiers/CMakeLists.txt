@@ -25,6 +25,8 @@ quorate_slow_test(conformance.etcd_migration python3 -B tests/server/app/scripts
 
 quorate_slow_test(platforms.arm64 tests/release/arm64.sh)
 quorate_slow_test(platforms.dockerfile tests/release/dockerfile.sh)
+quorate_slow_test(platforms.compose tests/release/compose.sh)
+quorate_slow_test(platforms.static deploy/debian13.sh tests/install/static.sh amd64 arm64)
 quorate_slow_test(platforms.newest_libraries tests/release/newest_libraries.sh)
 quorate_slow_test(platforms.oldest_kubernetes tests/release/kubernetes_version.sh --oldest mission cluster_chart)
 quorate_slow_test(platforms.newest_kubernetes tests/release/kubernetes_version.sh --cluster mission membership users)
