@@ -69,8 +69,9 @@ spec:
                   title: ClusterSelector
                   type: object
                   description: >-
-                    Selects the EtcdClusters in this namespace that belong to the fleet. An empty selector selects all
-                    clusters. A cluster that two fleets select belongs to the one whose name sorts first.
+                    Selects the EtcdClusters that belong to the fleet, in this namespace or in those of
+                    namespaceSelector. An empty selector selects all clusters. Of two fleets with a namespaceSelector,
+                    or two without, a cluster belongs to the one whose name sorts first.
                   properties:
                     matchLabels:
                       type: object
@@ -79,6 +80,59 @@ spec:
                       additionalProperties:
                         type: string
                         maxLength: 63
+                namespaceSelector:
+                  title: NamespaceSelector
+                  type: object
+                  description: >-
+                    Selects the namespaces of the fleet's clusters by their labels. An empty selector selects all that
+                    the operator watches. It is allowed only in the operator's own namespace. A fleet in a cluster's
+                    namespace takes precedence over this one's defaults.
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels:
+                      type: object
+                      description: A namespace is selected if it has all of these labels.
+                      maxProperties: 64
+                      additionalProperties:
+                        type: string
+                        maxLength: 63
+                    matchExpressions:
+                      type: array
+                      description: A namespace is selected if its labels meet all of these requirements.
+                      maxItems: 64
+                      items:
+                        title: LabelRequirement
+                        type: object
+                        description: A requirement on one label.
+                        required:
+                          - key
+                          - operator
+                        properties:
+                          key:
+                            type: string
+                            description: The label's key.
+                            minLength: 1
+                            maxLength: 317
+                          operator:  # cpp: name=relation
+                            title: LabelOperator
+                            type: string
+                            description: How the label relates to values.
+                            enum:
+                              - In
+                              - NotIn
+                              - Exists
+                              - DoesNotExist
+                          values:
+                            type: array
+                            description: The values for In and NotIn.
+                            maxItems: 5000
+                            items:
+                              type: string
+                              description: A label value.
+                              maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                            message: In and NotIn need values, and Exists and DoesNotExist take none
                 defaults:
                   type: object
                   description: >-
@@ -127,8 +181,21 @@ spec:
                   maxItems: 1000
                   items:
                     type: string
-                    description: Name of an EtcdCluster.
-                    maxLength: 40
+                    description: Name of an EtcdCluster, or NAMESPACE/NAME with a namespaceSelector.
+                    maxLength: 104
+                namespaces:
+                  type: integer
+                  format: int32
+                  description: With a namespaceSelector, the number of namespaces that have clusters of the fleet.
+                inherited:
+                  type: object
+                  description: >-
+                    With a namespaceSelector, the number of clusters that inherit each field from this fleet. The others
+                    have the field from their own spec or from a fleet of their namespace.
+                  maxProperties: 256
+                  additionalProperties:
+                    type: integer
+                    format: int32
                 waiting:
                   type: integer
                   format: int32

@@ -36,6 +36,7 @@ var (
 	clusters   = quorateResource("etcdclusters")
 	backups    = quorateResource("etcdbackups")
 	stores     = quorateResource("etcdbackupstores")
+	fleets     = quorateResource("etcdfleets")
 	schedules  = quorateResource("etcdbackupschedules")
 	restores   = quorateResource("etcdrestores")
 	tasks      = quorateResource("etcdtasks")

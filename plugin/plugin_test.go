@@ -39,7 +39,7 @@ func TestEveryFieldThatThePluginReadsIsInItsCRD(t *testing.T) {
 		}
 	}
 	for r, value := range map[resource]any{clusters: cluster{}, backups: backup{}, restores: restore{}, tasks: task{}, stores: store{},
-		schedules: schedule{}} {
+		schedules: schedule{}, fleets: fleet{}} {
 		var crd struct {
 			Spec struct {
 				Versions []struct {

@@ -56,17 +56,31 @@ func renderClusters(ctx context.Context, c *client) (string, error) {
 		return joinNonEmpty(" in namespace ", "No EtcdClusters found", c.namespace) + ".\n", nil
 	}
 	var out strings.Builder
-	rows := newTable(&out, "NAMESPACE", "CLUSTER", "READY", "VERSION", "STATUS", "LEADER", "LAST BACKUP", "MESSAGE")
+	rows := newTable(&out, "NAMESPACE", "CLUSTER", "READY", "VERSION", "STATUS", "LEADER", "LAST BACKUP", "RESTORABLE UNTIL",
+		"MESSAGE")
 	for _, one := range all {
 		status, lastBackup := one.Status, ""
 		if !status.Backup.LastSuccessfulTime.IsZero() {
 			lastBackup = formatTime(status.Backup.LastSuccessfulTime, time.Now())
 		}
 		rows.row(one.Metadata.Namespace, one.Metadata.Name, status.Ready, status.CurrentVersion, status.Summary,
-			status.Leader, lastBackup, status.Message)
+			status.Leader, lastBackup, describeRestorable(status.Backup, time.Now()), status.Message)
 	}
 	rows.flush()
+	// A user who may read only the clusters still gets their list.
+	allFleets, _ := list[fleet](ctx, c, fleets, "")
+	writeFleets(&out, allFleets)
 	return out.String(), nil
+}
+
+func describeRestorable(b clusterBackups, now time.Time) string {
+	switch {
+	case b.ArchiveCurrent:
+		return "now"
+	case !b.NewestRestorableTime.IsZero():
+		return formatTime(b.NewestRestorableTime, now)
+	}
+	return ""
 }
 
 func renderCluster(ctx context.Context, c *client, name string) (string, error) {

@@ -39,3 +39,15 @@ func TestStatusShowsZonesIfItCanReadAny(t *testing.T) {
 	api.failures["nodes/one"] = http.StatusForbidden
 	api.statusLacks("ZONE")
 }
+
+func TestTheListShowsWhatCanBeRestoredAndEachRollout(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {leader: c-a, backup: {archiveCurrent: true}}")
+	api.set("etcdfleets/all", `status: {clusters: 20, readyClusters: 19, waiting: 12, updating: [t7/c], versions: {0.7.0: 7, 0.6.0: 13},
+  conditions: [{type: Ready, status: "False", message: the rollout has stopped at t7/c}]}`)
+	api.run("status", 0, "RESTORABLE UNTIL", "c-a - now", "all 19/20 1 12 0.6.0 (13), 0.7.0 (7) the rollout has stopped at t7/c")
+	api.failures["etcdfleets"] = http.StatusForbidden
+	if out := api.run("status", 0, "c-a"); strings.Contains(out, "FLEET") {
+		t.Errorf("fleets without the permission:\n%s", out)
+	}
+}

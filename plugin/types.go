@@ -217,3 +217,13 @@ type schedule struct {
 	Spec   struct{ ClusterRef, StoreRef reference }
 	Status struct{ Conditions conditions }
 }
+
+type fleet struct {
+	object
+	Status struct {
+		Clusters, ReadyClusters, Waiting int
+		Updating                         []string
+		Versions                         map[string]int
+		Conditions                       conditions
+	}
+}

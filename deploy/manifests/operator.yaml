@@ -34,6 +34,10 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
+# For the labels that a fleet's namespaceSelector matches.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get, list, watch]
 # To check whether a volume is bound to a deleted node.
 - apiGroups: [""]
   resources: [persistentvolumes]

@@ -93,6 +93,7 @@ nav:
       - Network policy: operate/network-policy.md
       - Maintenance tasks: operate/tasks.md
       - Fleets: operate/fleets.md
+      - Running a platform: operate/platform.md
       - GitOps with Argo CD and Flux: operate/gitops.md
       - Planned stops: operate/planned-stops.md
       - Moving a cluster: operate/move.md

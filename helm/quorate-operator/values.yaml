@@ -81,6 +81,8 @@ metrics:
     labels: {}
     # The scrape interval, such as 30s. If it is empty, the default of your Prometheus is used.
     interval: ""
+    # Keep only the members' series that Quorate's and etcd's alerts and dashboards use.
+    essentialOnly: false
   dashboard:
     # Create a ConfigMap with the Grafana dashboard files/dashboard.json. Grafana's sidecar finds it by the label
     # grafana_dashboard.

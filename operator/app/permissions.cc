@@ -15,6 +15,7 @@ struct Permission {
 constexpr const char* kToPrune = "to remove those that a protected Helm release has dropped";
 constexpr auto kOptionalPermissions = std::to_array<Permission>({
     {"list", "", "nodes", "to replace the pods of a failed node, and to spread and move members"},
+    {"list", "", "namespaces", "for an EtcdFleet with a namespaceSelector"},
     {"list", "quorate.dev", "etcdrestores", "for in-place restores"},
     {"list", "quorate.dev", "etcdtasks", "to run them"},
     {"list", "quorate.dev", "etcdusers", "to manage users"},
@@ -38,7 +39,8 @@ std::vector<std::string> FindMissingPermissions(kube::Client& client, const std:
   std::vector<std::string> missing;
   for (const Permission& one : kOptionalPermissions) {
     kube::Json review = {{"apiVersion", kReviews.ApiVersion()}, {"kind", kReviews.kind}};
-    const bool is_namespaced = one.resource != kube::resources::kNodes.plural;
+    const bool is_namespaced = one.resource != kube::resources::kNodes.plural &&
+                               one.resource != kube::resources::kNamespaces.plural;
     review["spec"]["resourceAttributes"] = {{"verb", one.verb},
                                             {"group", one.group},
                                             {"resource", one.resource},

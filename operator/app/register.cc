@@ -166,13 +166,21 @@ ControlLoops::Map UsersWithRole(kube::Reader& reader) {
   };
 }
 
-// Every EtcdFleet of the changed cluster's namespace: it may have left one.
-ControlLoops::Map FleetsBeside(kube::Reader& reader) {
-  return [&reader](const Json& cluster) {
+// The EtcdFleets that a change of a cluster, a fleet or a Namespace can concern: all of its
+// namespace, and all cross-namespace fleets. A cluster may have left one.
+ControlLoops::Map FleetsOver(kube::Reader& reader) {
+  return [&reader](const Json& changed) {
     std::vector<ObjectRef> refs;
-    const auto fleets = reader.List(resources::kEtcdFleets, kube::Namespace(cluster), "");
-    if (!fleets.ok()) return refs;
-    for (const kube::ObjectPtr& fleet : *fleets) refs.push_back(kube::RefOf(*fleet));
+    const std::string own = kube::Namespace(changed);
+    for (const std::string& ns : {own, std::string(reader.own_namespace())}) {
+      if (ns.empty()) continue;
+      const auto fleets = reader.List(resources::kEtcdFleets, ns, "");
+      if (!fleets.ok()) continue;
+      for (const kube::ObjectPtr& fleet : *fleets) {
+        if (ns == own || kube::Find(*fleet, "/spec/namespaceSelector") != nullptr)
+          refs.push_back(kube::RefOf(*fleet));
+      }
+    }
     return refs;
   };
 }
@@ -182,19 +190,20 @@ ControlLoops::Map FleetsBeside(kube::Reader& reader) {
 ControlLoops::Map ClustersThatWaitFor(kube::Reader& reader) {
   return [&reader](const Json& fleet) {
     std::vector<ObjectRef> refs;
-    const Json* updating = kube::Find(fleet, "/status/updating");
-    if (updating != nullptr && updating->is_array()) {
-      for (const Json& name : *updating) {
-        refs.push_back({kube::Namespace(fleet), name.get<std::string>()});
-      }
+    const bool crosses = kube::Find(fleet, "/spec/namespaceSelector") != nullptr;
+    if (crosses && kube::Namespace(fleet) != reader.own_namespace()) return refs;
+    for (const Json& entry : fleet.value("/status/updating"_json_pointer, Json::array())) {
+      const auto name = entry.get<std::string>();
+      const std::size_t slash = crosses ? name.find('/') : std::string::npos;
+      refs.push_back(slash == std::string::npos
+                         ? ObjectRef{kube::Namespace(fleet), name}
+                         : ObjectRef{name.substr(0, slash), name.substr(slash + 1)});
     }
-    const auto clusters = reader.List(resources::kEtcdClusters, kube::Namespace(fleet), "");
-    if (!clusters.ok()) return refs;
-    for (const kube::ObjectPtr& cluster : *clusters) {
-      if (kube::Text(*cluster, "/status/phase") == "InvalidSpec") {
-        refs.push_back(kube::RefOf(*cluster));
-      }
-    }
+    const auto refused =
+        reader.ListByField(resources::kEtcdClusters, crosses ? "" : kube::Namespace(fleet),
+                           "/status/phase", "InvalidSpec");
+    if (!refused.ok()) return refs;
+    for (const kube::ObjectPtr& cluster : *refused) refs.push_back(kube::RefOf(*cluster));
     return refs;
   };
 }
@@ -285,10 +294,13 @@ void RegisterAccess(ControlLoops& loops, const Controllers& controllers) {
 void RegisterFleets(ControlLoops& loops, Controller& cluster, const Controllers& controllers) {
   kube::Reader& cached = loops.caches();
   Controller& fleet = loops.AddController("fleet", controllers.fleet);
-  loops.Watch(resources::kEtcdFleets, "", fleet, Itself);
   loops.Watch(resources::kEtcdFleets, "", cluster, ClustersThatWaitFor(cached));
-  loops.Watch(resources::kEtcdClusters, "", fleet, FleetsBeside(cached));
+  for (const kube::Resource& resource :
+       {resources::kEtcdFleets, resources::kEtcdClusters, resources::kNamespaces})
+    loops.Watch(resource, "", fleet, FleetsOver(cached));
   loops.MarkOptional(resources::kEtcdFleets);
+  loops.WatchOwnNamespace(resources::kEtcdFleets);
+  loops.AllowForbidden(resources::kNamespaces);
 }
 
 // The controllers of EtcdTasks, EtcdRestores, archives, base backups and stored manifests.

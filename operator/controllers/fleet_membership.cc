@@ -1,81 +1,92 @@
 #include "operator/controllers/fleet_membership.h"
 
-#include <algorithm>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include "operator/api/json.h"
 #include "operator/api/reached.h"
-#include "operator/controllers/listing.h"
-#include "operator/kube/api_error.h"
 #include "operator/model/fleet_defaults.h"
+#include "operator/model/fleet_layers.h"
 #include "operator/model/history.h"
 
 namespace quorate::op::controllers {
 namespace {
 
-// A fleet that its controller has not seen yet has no validated defaults.
-const api::RawObject& DefaultsOfFleet(const api::EtcdFleet& fleet) {
-  return fleet.status.observed_generation < 0 ? fleet.spec.defaults : fleet.status.defaults;
+using Relation = FleetLink::Relation;
+
+bool Is(const std::optional<FleetLink>& link, Relation relation) {
+  return link && link->relation == relation;
 }
 
-bool HasTurn(const api::EtcdFleet& fleet, const std::string& cluster) {
-  const auto& updating = fleet.status.updating;
-  return std::ranges::find(updating, cluster) != updating.end();
+api::RawObject DefaultsOf(const std::optional<FleetLink>& link) {
+  return link ? link->defaults : api::RawObject();
 }
 
-// The cluster loses its defaults, except those that its own spec cannot replace.
-Result<FleetCluster> LeaveFleet(const api::EtcdCluster& cluster) {
-  model::DefaultedCluster kept = TRY(model::ApplyFleetDefaults(cluster, {}));
-  FleetCluster out{std::move(kept.cluster), {}};
-  if (kept.defaults.json.empty()) return out;
-  out.fleet.part = {cluster.status.fleet.name, std::move(kept.defaults),
-                    "it no longer selects the cluster, which still needs status.fleet.defaults; "
-                    "set these values in the cluster's spec"};
-  return out;
+std::string DescribeProblem(const FleetMembership& membership, std::string of_defaults) {
+  for (const auto* link : {&membership.local, &membership.cross_namespace}) {
+    if (!Is(*link, Relation::kLost)) continue;
+    const bool is_named =
+        !membership.local || Is(membership.local, Relation::kLeft) || link == &membership.local;
+    return (is_named ? "it" : (*link)->name) + " " + (*link)->why_lost +
+           ", and the cluster keeps its last defaults; create a fleet that selects the cluster, or "
+           "set the values in the cluster's spec";
+  }
+  return of_defaults;
+}
+
+// The fleet of the cluster's namespace comes first. With one order, two clusters never wait for
+// each other's turn.
+void CheckTurns(const api::EtcdCluster& cluster, const FleetMembership& membership,
+                plan::FleetFacts& facts) {
+  for (const auto* link : {&membership.local, &membership.cross_namespace}) {
+    if (!*link || !(*link)->fleet) continue;
+    const api::EtcdFleet& fleet = *(*link)->fleet;
+    if (HasTurn(fleet, cluster)) continue;
+    facts.holder = (*link)->name;
+    facts.budget_exhausted = true;
+    facts.max_updating = fleet.spec.max_updating;
+    facts.is_skipped = IsSkipped(fleet, cluster);
+    return;
+  }
 }
 
 }  // namespace
 
-const api::EtcdFleet* FleetOf(const std::vector<api::EtcdFleet>& fleets,
-                              const api::EtcdCluster& cluster) {
-  const api::EtcdFleet* first = nullptr;
-  for (const api::EtcdFleet& fleet : fleets) {
-    if (!model::Selects(fleet.spec.selector, cluster)) continue;
-    if (first == nullptr || fleet.meta.name < first->meta.name) first = &fleet;
+Result<FleetCluster> InheritFromFleets(api::EtcdCluster cluster,
+                                       const FleetMembership& membership) {
+  const auto& [local, cross] = membership;
+  if (!local && !cross) return FleetCluster{std::move(cluster), {}};
+  const model::FleetLayers layers{DefaultsOf(local), DefaultsOf(cross)};
+  model::DefaultedCluster completed = TRY(model::ApplyFleetDefaults(cluster, MergeLayers(layers)));
+  FleetCluster out{std::move(completed.cluster), {}};
+  api::ClusterFleetStatus& part = out.fleet.part;
+  const bool has_local = local && local->relation != Relation::kLeft;
+  const bool has_cross = cross && cross->relation != Relation::kLeft;
+  if (!has_local && !has_cross) {
+    // The cluster keeps the defaults that its own spec cannot replace.
+    if (completed.defaults.json.empty()) return out;
+    part = {cluster.status.fleet.name, std::move(completed.defaults),
+            "it no longer selects the cluster, which still needs status.fleet.defaults; set these "
+            "values in the cluster's spec"};
+    return out;
   }
-  return first;
+  part = {has_local ? local->name : cross->name, std::move(completed.defaults),
+          DescribeProblem(membership, std::move(completed.problem))};
+  if (has_cross) {
+    model::FleetLayers taken = SplitLayers(part.defaults, layers);
+    if (cross->relation == Relation::kLeaving) taken.cross_namespace = {};
+    if (has_local) part.sources.push_back({local->name, std::move(taken.local)});
+    part.sources.push_back({cross->name, std::move(taken.cross_namespace)});
+  }
+  out.fleet.refuses_defaults = completed.refused;
+  CheckTurns(out.cluster, membership, out.fleet);
+  return out;
 }
 
 Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster) {
-  const std::string before = cluster.status.fleet.name;
-  // The operator may be newer than its CRDs. In that case there are no fleets.
-  auto listed = ListObjects<api::EtcdFleet>(cached, kube::resources::kEtcdFleets,
-                                            cluster.meta.namespace_name);
-  if (!listed.ok() && !kube::IsNotFound(listed.error())) return std::move(listed).error();
-  const std::vector<api::EtcdFleet> fleets =
-      listed.ok() ? std::move(listed).value() : std::vector<api::EtcdFleet>();
-  const api::EtcdFleet* fleet = FleetOf(fleets, cluster);
-  const bool lost = fleet == nullptr && !before.empty() &&
-                    std::ranges::none_of(
-                        fleets, [&](const api::EtcdFleet& one) { return one.meta.name == before; });
-  if (fleet == nullptr && before.empty()) return FleetCluster{std::move(cluster), {}};
-  if (fleet == nullptr && !lost) return LeaveFleet(cluster);
-
-  const api::RawObject defaults =
-      lost ? model::DefaultsOfDeletedFleet(cluster.status.fleet.defaults) : DefaultsOfFleet(*fleet);
-  model::DefaultedCluster completed = TRY(model::ApplyFleetDefaults(cluster, defaults));
-  FleetCluster out{std::move(completed.cluster), {}};
-  out.fleet.part = {lost ? before : fleet->meta.name, std::move(completed.defaults),
-                    std::move(completed.problem)};
-  if (lost) {
-    out.fleet.part.problem =
-        "it no longer exists, and the cluster keeps its last defaults; create a fleet that selects "
-        "the cluster, or set the values in the cluster's spec";
-  } else {
-    out.fleet.budget_exhausted = !HasTurn(*fleet, out.cluster.meta.name);
-    out.fleet.max_updating = fleet->spec.max_updating;
-  }
-  return out;
+  const FleetMembership membership = TRY(FleetDirectory(cached).MembershipOf(cluster));
+  return InheritFromFleets(std::move(cluster), membership);
 }
 
 Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& object) {

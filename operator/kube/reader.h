@@ -39,6 +39,8 @@ class Reader {
                   [&](const ObjectPtr& object) { return Text(*object, pointer) != value; });
     return objects;
   }
+  // The operator's namespace, whose objects alone may act on other namespaces; "": it has none.
+  virtual std::string_view own_namespace() const { return {}; }
 };
 
 }  // namespace quorate::op::kube

@@ -16,14 +16,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Whether the field is a map, whose entries are merged. Any other field that the CRD's defaults
-// lack is a single value: it comes entirely from the cluster or entirely from the fleet.
-bool IsMap(const std::string& field) {
-  static const std::set<std::string> kMaps = {"labels",    "annotations", "nodeSelector",
-                                              "extraArgs", "requests",    "limits"};
-  return kMaps.contains(field);
-}
-
 // Whether the value at `path` is the cluster's own even if it equals the CRD's default. If it is
 // unknown what the user wrote, Retain is assumed to be written, because the other guess loses data.
 bool IsOwnChoice(const api::WrittenFields& written, const std::string& path, const Json& value) {
@@ -45,7 +37,8 @@ Json Take(Json& own, const Json& crd_default, const Json& fleet, const api::Writ
     if (mine == own.end()) {
       own[field] = value;
       taken[field] = value;
-    } else if (mine->is_object() && value.is_object() && (normal.is_object() || IsMap(field))) {
+    } else if (mine->is_object() && value.is_object() &&
+               (normal.is_object() || IsMergedByKey(field))) {
       Json inner = Take(*mine, normal, value, written, path + ".");
       if (!inner.empty()) taken[field] = std::move(inner);
     } else if (*mine == normal && value != normal) {
@@ -176,11 +169,35 @@ std::vector<api::Violation> NewViolations(const api::EtcdCluster& before,
 
 }  // namespace
 
+bool IsMergedByKey(const std::string& field) {
+  static const std::set<std::string> kMaps = {"labels",    "annotations", "nodeSelector",
+                                              "extraArgs", "requests",    "limits"};
+  return kMaps.contains(field);
+}
+
 bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& cluster) {
-  return std::ranges::all_of(selector.match_labels, [&](const auto& wanted) {
-    const auto found = cluster.meta.labels.find(wanted.first);
-    return found != cluster.meta.labels.end() && found->second == wanted.second;
-  });
+  return std::ranges::includes(cluster.meta.labels, selector.match_labels);
+}
+
+bool Selects(const api::NamespaceSelector& selector, const api::Labels& labels) {
+  const auto is_met = [&](const api::LabelRequirement& one) {
+    const auto label = labels.find(one.key);
+    const bool is_listed =
+        label != labels.end() && std::ranges::count(one.values, label->second) > 0;
+    switch (one.relation) {
+      case api::LabelOperator::kIn:
+        return is_listed;
+      case api::LabelOperator::kNotIn:
+        return !is_listed;
+      case api::LabelOperator::kExists:
+        return label != labels.end();
+      case api::LabelOperator::kDoesNotExist:
+        return label == labels.end();
+    }
+    return false;
+  };
+  return std::ranges::includes(labels, selector.match_labels) &&
+         std::ranges::all_of(selector.match_expressions, is_met);
 }
 
 Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
@@ -226,7 +243,8 @@ std::vector<api::Violation> Validate(const api::EtcdFleet& fleet) {
   }
   api::EtcdCluster sample;
   sample.meta.name = "sample";
-  sample.spec.version = "0.0.0";
+  // Without a version of the fleet, each cluster checks the flags against its own.
+  sample.spec.version = defaults.contains("version") ? "0.0.0" : "0.999.0";
   sample.written.complete = true;
   const auto completed = ApplyFleetDefaults(sample, fleet.spec.defaults);
   if (!completed.ok()) {

@@ -24,8 +24,13 @@
 
 namespace quorate::op::model {
 
-// Whether the cluster, which is in the same namespace, has all labels of the selector.
+// Whether the cluster has all labels of the selector.
 bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& cluster);
+bool Selects(const api::NamespaceSelector& selector, const api::Labels& labels);
+
+// Whether the field is a map, whose entries are merged. Any other field that the CRD's defaults
+// lack is a single value: it comes entirely from the cluster or entirely from the fleet.
+bool IsMergedByKey(const std::string& field);
 
 struct DefaultedCluster {
   api::EtcdCluster cluster;

@@ -17,9 +17,12 @@ struct ControlLoops::Source {
   std::vector<std::pair<Controller*, Map>> targets;
   std::vector<std::unique_ptr<Reflector>> reflectors;
   bool is_needed = true;  // before any controller begins
-  bool may_be_forbidden = false;
+  Store* store = nullptr;
+  const Reflector* may_be_forbidden = nullptr;
 
-  bool IsWaived() const { return may_be_forbidden && reflectors.front()->access().forbidden; }
+  bool IsWaived(const Reflector& reflector) const {
+    return &reflector == may_be_forbidden && reflector.access().forbidden;
+  }
 
   void Enqueue(const kube::Json& changed) const {
     const kube::ObjectRef source = kube::RefOf(changed);
@@ -59,7 +62,7 @@ ControlLoops::ControlLoops(kube::Client& client, io::Clock& clock, io::Random& r
       metrics_(metrics),
       election_(election),
       options_(std::move(options)),
-      caches_(client),
+      caches_(client, options_.own_namespace),
       namespaces_(metrics) {}
 
 ControlLoops::~ControlLoops() = default;
@@ -84,20 +87,33 @@ void ControlLoops::Watch(const kube::Resource& resource, const std::string& labe
   source->resource = resource;
   source->label_selector = label_selector;
   source->targets.emplace_back(&controller, std::move(map));
-  Store& store = caches_.Add(resource, label_selector);
+  source->store = &caches_.Add(resource, label_selector);
   std::vector<std::string> namespaces = options_.namespaces;
   if (namespaces.empty() || !resource.namespaced) namespaces = {""};
   for (const std::string& ns : namespaces) {
-    Informer::Options options;
-    options.resource = resource;
-    options.ns = ns;
-    options.label_selector = label_selector;
-    source->reflectors.push_back(std::make_unique<Reflector>(
-        client_, clock_, random_, std::move(options), store,
-        [raw = source.get()](const Change& change) { raw->Enqueue(change.object()); }));
-    if (!ns.empty()) namespaces_.Add(ns, *source->reflectors.back());
+    const Reflector& reflector = AddReflector(*source, ns);
+    if (!ns.empty()) namespaces_.Add(ns, reflector);
   }
   sources_.push_back(std::move(source));
+}
+
+Reflector& ControlLoops::AddReflector(Source& source, const std::string& ns) {
+  Informer::Options options;
+  options.resource = source.resource;
+  options.ns = ns;
+  options.label_selector = source.label_selector;
+  return *source.reflectors.emplace_back(std::make_unique<Reflector>(
+      client_, clock_, random_, std::move(options), *source.store,
+      [&source](const Change& change) { source.Enqueue(change.object()); }));
+}
+
+void ControlLoops::WatchOwnNamespace(const kube::Resource& resource) {
+  const std::string& own = options_.own_namespace;
+  if (own.empty() || options_.namespaces.empty() ||
+      std::ranges::count(options_.namespaces, own) > 0)
+    return;
+  Source& source = SourceOf(resource);
+  source.may_be_forbidden = &AddReflector(source, own);
 }
 
 ControlLoops::Source& ControlLoops::SourceOf(const kube::Resource& resource) {
@@ -115,9 +131,9 @@ void ControlLoops::MarkOptional(const kube::Resource& resource) {
 void ControlLoops::AllowForbidden(const kube::Resource& resource) {
   CHECK(!resource.namespaced);
   Source& source = SourceOf(resource);
-  source.may_be_forbidden = true;
+  source.may_be_forbidden = source.reflectors.front().get();
   caches_.Guard(resource, [&source]() -> Status {
-    if (!source.IsWaived()) return {};
+    if (!source.IsWaived(*source.may_be_forbidden)) return {};
     return Error{Code::kPermissionDenied,
                  "the operator may not list " + std::string(source.resource.plural)};
   });
@@ -132,8 +148,8 @@ std::string ControlLoops::ReadinessProblem() const {
   const bool all_forbidden = namespaces_.AllForbidden();
   std::string problem;
   for (const auto& source : sources_) {
-    if (source->IsWaived()) continue;
     for (const auto& reflector : source->reflectors) {
+      if (source->IsWaived(*reflector)) continue;
       if (reflector->synced() || (!all_forbidden && namespaces_.IsLockedOut(reflector->ns()))) {
         continue;
       }
@@ -210,7 +226,7 @@ bool ControlLoops::Pump(int rounds_max) {
 bool ControlLoops::synced() const {
   return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
-      if (namespaces_.IsLockedOut(reflector->ns()) || source->IsWaived()) return true;
+      if (namespaces_.IsLockedOut(reflector->ns()) || source->IsWaived(*reflector)) return true;
       return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
     });
   });

@@ -33,6 +33,7 @@ class ControlLoops {
     std::vector<std::string> namespaces;  // watched; empty: all
     int workers = 4;                      // for each controller
     std::chrono::seconds drain_max{30};   // how long a stop waits for running workers
+    std::string own_namespace{};          // see kube::Reader
   };
   // Returns the objects that a controller must reconcile after a change of `object`.
   using Map = std::function<std::vector<kube::ObjectRef>(const kube::Json& object)>;
@@ -58,6 +59,10 @@ class ControlLoops {
   // REQUIRES: the kind is watched, and is cluster-scoped.
   void AllowForbidden(const kube::Resource& resource);
 
+  // Also watches this kind in the operator's own namespace, if it is not a watched one. It may be
+  // forbidden there. REQUIRES: the kind is watched, and is optional.
+  void WatchOwnNamespace(const kube::Resource& resource);
+
   Caches& caches() { return caches_; }
   void AddChecks(Health& health);
 
@@ -75,6 +80,7 @@ class ControlLoops {
   struct Source;
   class NamespaceFilter;
 
+  Reflector& AddReflector(Source& source, const std::string& ns);
   Source& SourceOf(const kube::Resource& resource);
   std::string ReadinessProblem() const;
   void RunReflector(Reflector& reflector);

@@ -94,9 +94,21 @@ class ProcessMetrics {
   Gauge& started_;
 };
 
-struct WaitGauges {
+// At most one series for each object. Its labels carry the information, and its value is 1.
+struct ObjectGauges {
   Family<Gauge>& family;
   std::map<std::array<std::string, 3>, Gauge*> by_object{};  // kind, namespace and name
+
+  // Without labels, the object has no series.
+  void Replace(const std::array<std::string, 3>& object, const prometheus::Labels& labels) {
+    const auto before = by_object.extract(object);
+    Gauge* gauge = nullptr;
+    if (!labels.empty()) {
+      gauge = by_object[object] = &family.Add(labels);
+      gauge->Set(1);
+    }
+    if (before && before.mapped() != gauge) family.Remove(before.mapped());
+  }
 };
 
 struct Metrics::Impl {
@@ -131,8 +143,10 @@ struct Metrics::Impl {
                   "Number of reconcile steps taken for clusters, by kind and outcome");
   Family<Gauge>& conditions = MakeGauge(registry, "quorate_operator_cluster_condition",
                                         "Condition of a cluster: 1 true, 0 false, -1 unknown");
-  WaitGauges waits{MakeGauge(registry, "quorate_operator_waiting",
-                             "1 for each object that may need attention, with the reason")};
+  ObjectGauges infos{MakeGauge(registry, "quorate_operator_cluster_info",
+                               "Always 1; the labels are a cluster's status, version and leader")};
+  ObjectGauges waits{MakeGauge(registry, "quorate_operator_waiting",
+                               "1 for each object that may need attention, with the reason")};
   Family<Gauge>& backup_scheduled =
       MakeGauge(registry, "quorate_operator_backup_scheduled",
                 "1 for each cluster that is not hibernating, once a scheduled backup has been due");
@@ -237,15 +251,20 @@ void Metrics::Waiting(std::string_view kind, std::string_view ns, std::string_vi
                       const std::optional<std::string>& reason) {
   const MutexLock lock(impl_->mutex);
   const std::array key = {std::string(kind), std::string(ns), std::string(name)};
-  WaitGauges& waits = impl_->waits;
-  const auto before = waits.by_object.extract(key);
-  Gauge* gauge = nullptr;
-  if (reason) {
-    gauge = waits.by_object[key] = &waits.family.Add(
-        {{"kind", key[0]}, {"namespace", key[1]}, {"name", key[2]}, {"reason", *reason}});
-    gauge->Set(1);
-  }
-  if (before && before.mapped() != gauge) waits.family.Remove(before.mapped());
+  if (!reason) return impl_->waits.Replace(key, {});
+  impl_->waits.Replace(
+      key, {{"kind", key[0]}, {"namespace", key[1]}, {"name", key[2]}, {"reason", *reason}});
+}
+
+void Metrics::ClusterInfo(std::string_view ns, std::string_view name, const std::string& status,
+                          const std::string& version, const std::string& leader) {
+  const MutexLock lock(impl_->mutex);
+  const std::array key = {std::string(), std::string(ns), std::string(name)};
+  impl_->infos.Replace(key, {{"namespace", key[1]},
+                             {"name", key[2]},
+                             {"status", status},
+                             {"version", version},
+                             {"leader", leader}});
 }
 
 void Metrics::ClusterBackups(std::string_view ns, std::string_view name,
@@ -280,6 +299,7 @@ void Metrics::ForgetCluster(std::string_view ns, std::string_view name) {
   Waiting("EtcdCluster", ns, name, std::nullopt);
   const MutexLock lock(impl_->mutex);
   const std::pair<std::string, std::string> key{ns, name};
+  impl_->infos.Replace({"", key.first, key.second}, {});
   if (const auto it = impl_->clusters.find(key); it != impl_->clusters.end()) {
     for (const auto& [condition, gauge] : it->second) impl_->conditions.Remove(gauge);
     impl_->clusters.erase(it);

@@ -55,6 +55,8 @@ class Metrics {
                         double value);
   void ForgetClusterCondition(std::string_view ns, std::string_view name,
                               std::string_view condition);
+  void ClusterInfo(std::string_view ns, std::string_view name, const std::string& status,
+                   const std::string& version, const std::string& leader);
   // Says why an object needs attention; nullopt: it does not, or it is gone.
   void Waiting(std::string_view kind, std::string_view ns, std::string_view name,
                const std::optional<std::string>& reason);

@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "foundation/base/mutex.h"
@@ -59,7 +60,8 @@ class Store {
 class Caches : public kube::Reader {
  public:
   // `live` is used for kinds without a store.
-  explicit Caches(kube::Reader& live) : live_(live) {}
+  explicit Caches(kube::Reader& live, std::string own_namespace = {})
+      : live_(live), own_namespace_(std::move(own_namespace)) {}
 
   // Call before any read. REQUIRES: at most one store for each kind.
   Store& Add(const kube::Resource& resource, const std::string& label_selector);
@@ -75,11 +77,13 @@ class Caches : public kube::Reader {
   Result<std::vector<kube::ObjectPtr>> ListByField(const kube::Resource& resource,
                                                    std::string_view ns, std::string_view pointer,
                                                    std::string_view value) override;
+  std::string_view own_namespace() const override { return own_namespace_; }
 
  private:
   Status Check(const kube::Resource& resource) const;
 
   kube::Reader& live_;
+  const std::string own_namespace_;
   std::map<kube::Resource, std::unique_ptr<Store>> stores_;
   std::map<kube::Resource, std::function<Status()>> guards_;
 };

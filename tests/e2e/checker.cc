@@ -1,6 +1,7 @@
 // quorate-checker: writes to a cluster until told to stop, and proves that no write was lost.
 //
 //   quorate-checker --endpoint URL --report FILE [--certificates FOLDER] [--prefix P] [--threads N]
+//                   [--pause-ms N]
 //
 // Every thread puts new keys, one after another, and after each put reads back a random key that
 // was acknowledged before; a read that fails, or answers anything but what was written, is a
@@ -51,6 +52,8 @@ struct Settings {
   std::optional<std::string> journal;
   std::string prefix = "checker";
   int threads = 4;
+  // Some hundred writes a second show every gap, and leave the processors to the cluster.
+  milliseconds pause{12};
 };
 
 // What all threads count together.
@@ -108,7 +111,7 @@ class Writer {
 
   bool ready() const { return client_ != nullptr; }
 
-  void WriteUntilStopped() {
+  void WriteUntilStopped(milliseconds pause) {
     for (std::int64_t n = 0; !stop_requested; ++n) {
       etcdserverpb::PutRequest request;
       request.set_key(prefix_ + std::to_string(n));
@@ -118,8 +121,7 @@ class Writer {
       if (client_->Put(request, {.timeout = milliseconds(1000)}).ok()) {
         tally_.Acknowledge();
         Remember(request);
-        // Some hundred writes a second show every gap, and leave the processors to the cluster.
-        std::this_thread::sleep_for(milliseconds(12));
+        std::this_thread::sleep_for(pause);
       } else {
         ++tally_.unanswered;
         std::this_thread::sleep_for(milliseconds(20));  // a cluster without leader: no busy loop
@@ -229,7 +231,7 @@ int Run(const Settings& settings) {
       WriteReport(settings.report + ".live", tally);
     }
   });
-  ForEach(writers, [](Writer& writer) { writer.WriteUntilStopped(); });
+  ForEach(writers, [&](Writer& writer) { writer.WriteUntilStopped(settings.pause); });
   writing = false;
   reporter.join();
   ForEach(writers, [](Writer& writer) { writer.VerifyAll(); });
@@ -250,6 +252,7 @@ int main(int argc, char** argv) {
     if (name == "--certificates") settings.tls = quorate::ReadCertificates(value);
     if (name == "--journal") settings.journal = value;
     if (name == "--prefix") settings.prefix = value;
+    if (name == "--pause-ms") settings.pause = std::chrono::milliseconds(std::stoi(value));
     if (name == "--threads") settings.threads = std::atoi(value.c_str());
   }
   if (settings.endpoint.empty() || settings.report.empty() || settings.threads < 1) {

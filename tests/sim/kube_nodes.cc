@@ -182,6 +182,11 @@ void KubeNodes::Schedule(const Json& pod) {
   if (!claim.empty() && op::kube::Text(bound, "/status/phase") != "Bound") return;
   std::vector<std::string> able = NodesFor(
       api_.Peek(resources::kPersistentVolumes, {"", op::kube::Text(bound, "/spec/volumeName")}));
+  std::erase_if(able, [&](const std::string& node) {
+    return !std::ranges::includes(
+        op::kube::TextMap(api_.Peek(resources::kNodes, {"", node}), "/metadata/labels"),
+        op::kube::TextMap(pod, "/spec/nodeSelector"));
+  });
   if (able.empty()) return;
   int fewest = Neighbours(pod, able.front());
   for (const std::string& node : able) fewest = std::min(fewest, Neighbours(pod, node));

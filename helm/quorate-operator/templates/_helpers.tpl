@@ -27,6 +27,17 @@ in tests/helm/values-3178d3e.yaml must therefore fall back to the default of val
 {{- with .Values.metrics.monitors }}{{ if .enabled }}yes{{ end }}{{ end }}
 {{- end }}
 
+{{- /*
+A regular expression for the metrics of the dashboard, which include those of the alerts. The list adds the others that etcd's
+mixin uses.
+*/}}
+{{- define "quorate.essentialMetrics" -}}
+{{- $own := regexFindAll "\\b(etcd|quorate|grpc_server|process)_[a-z_]+" (.Files.Get "files/dashboard.json") -1 }}
+{{- $mixin := list "etcd_mvcc_db_total_size_in_use_in_bytes" "etcd_network_peer_received_bytes_total"
+      "etcd_network_peer_sent_bytes_total" "etcd_network_peer_sent_failures_total" "etcd_server_proposals_applied_total" }}
+{{- concat $own $mixin | uniq | sortAlpha | join "|" }}
+{{- end }}
+
 {{- define "quorate.name" -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 52 | trimSuffix "-" }}
 {{- end }}

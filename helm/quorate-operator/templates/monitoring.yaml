@@ -48,6 +48,14 @@ spec:
       separator: /
       targetLabel: job
       replacement: etcd/$1
+    {{- if .essentialOnly }}
+    params:
+      grpc: [used]
+    metricRelabelings:
+    - sourceLabels: [__name__]
+      action: keep
+      regex: {{ include "quorate.essentialMetrics" $ }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.metrics.dashboard }}

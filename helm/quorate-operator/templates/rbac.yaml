@@ -129,6 +129,10 @@ rules:
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
+# For the labels that a fleet's namespaceSelector matches.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get, list, watch]
 # To check whether a volume is bound to a deleted node.
 - apiGroups: [""]
   resources: [persistentvolumes]
@@ -167,6 +171,18 @@ rules:
 - apiGroups: [""]
   resources: [pods]
   verbs: [get]
+{{- if .Values.watchNamespaces }}
+# Fleets that select the watched namespaces.
+- apiGroups: [quorate.dev]
+  resources: [etcdfleets]
+  verbs: [get, list, watch]
+- apiGroups: [quorate.dev]
+  resources: [etcdfleets/status]
+  verbs: [get, update, patch]
+- apiGroups: ["", events.k8s.io]
+  resources: [events]
+  verbs: [create, patch]
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

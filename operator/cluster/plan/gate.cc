@@ -64,7 +64,8 @@ std::optional<Hold> CheckWindows(const View& view) {
 std::optional<Hold> CheckFleet(const View& view) {
   const FleetFacts& fleet = view.observed().fleet;
   if (!fleet.budget_exhausted && fleet.max_updating > 0) return std::nullopt;
-  const std::string name = "EtcdFleet " + fleet.part.name;
+  const std::string name = "EtcdFleet " + (fleet.holder.empty() ? fleet.part.name : fleet.holder);
+  if (fleet.is_skipped) return Hold{WaitReason::kFleet, name + ", which skips this cluster", {}};
   if (fleet.max_updating == 0) {
     return Hold{WaitReason::kFleet, name + ", whose maxUpdating of 0 blocks all updates", {}};
   }

@@ -24,8 +24,11 @@ struct WindowFacts {
 // The EtcdFleet that selects the cluster. Its defaults are already applied to the spec.
 struct FleetFacts {
   api::ClusterFleetStatus part;
-  bool budget_exhausted = false;  // other clusters of the fleet are being updated
-  std::int32_t max_updating = 1;
+  bool budget_exhausted = false;  // a fleet gives the cluster no turn
+  std::int32_t max_updating = 1;  // of that fleet
+  std::string holder{};           // its name; empty: part.name
+  bool is_skipped = false;        // by its annotation
+  bool refuses_defaults = false;  // the cluster keeps its previous ones
 
   bool operator==(const FleetFacts&) const = default;
 };

@@ -336,6 +336,8 @@ void ClusterController::Export(const api::EtcdCluster& cluster, const api::Clust
                                const std::optional<std::string>& attention) {
   const api::ObjectMeta& meta = cluster.meta;
   metrics_.Waiting(resources::kEtcdClusters.kind, meta.namespace_name, meta.name, attention);
+  metrics_.ClusterInfo(meta.namespace_name, meta.name, status.summary, status.current_version,
+                       status.leader);
   // Most conditions are absent while they are false.
   for (const api::Condition& before : cluster.status.conditions) {
     if (status::FindCondition(status.conditions, before.type) != nullptr) continue;

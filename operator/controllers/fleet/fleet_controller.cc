@@ -1,13 +1,19 @@
 #include "operator/controllers/fleet/fleet_controller.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
+#include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/cluster/plan/gate.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
+#include "operator/kube/api_error.h"
 #include "operator/model/fleet_defaults.h"
 
 namespace quorate::op::controllers::fleet {
@@ -16,7 +22,8 @@ namespace {
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr std::size_t kNamesMax = 5;  // in a message
+constexpr std::size_t kNamesMax = 5;        // in a message
+constexpr std::size_t kInheritedMax = 256;  // as in the CRD
 
 bool Has(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
@@ -48,32 +55,93 @@ bool NeedsTurn(const api::EtcdCluster& cluster) {
   return !IsClusterReady(cluster) || cluster.status.updated_replicas < cluster.status.replicas;
 }
 
-std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
-                                   const std::vector<api::EtcdCluster>& clusters) {
-  std::vector<std::string> turns;
+// One of the fleet's clusters.
+struct Member {
+  const api::EtcdCluster* cluster = nullptr;
+  std::string name;
+  FleetMembership membership;
+  bool is_skipped = false;
+  bool waits_for_other_fleet = false;
+};
+
+std::vector<Member> MembersOf(const api::EtcdFleet& fleet,
+                              const std::vector<api::EtcdCluster>& clusters,
+                              const Memberships& memberships) {
+  std::vector<Member> members;
   for (const api::EtcdCluster& cluster : clusters) {
-    if (Has(fleet.status.updating, cluster.meta.name) && NeedsTurn(cluster)) {
-      turns.push_back(cluster.meta.name);
+    Member member{&cluster, NameInFleet(fleet, cluster), {}, IsSkipped(fleet, cluster)};
+    if (const auto found = memberships.find(member.name); found != memberships.end()) {
+      member.membership = found->second;
+    } else {
+      member.membership.local = {fleet.meta.name, FleetLink::Relation::kSelected,
+                                 std::make_shared<const api::EtcdFleet>(fleet)};
     }
+    const std::optional<FleetLink>& local = member.membership.local;
+    const std::optional<FleetLink>& cross = member.membership.cross_namespace;
+    member.waits_for_other_fleet = fleet.spec.namespace_selector
+                                       ? local && local->fleet && !HasTurn(*local->fleet, cluster)
+                                       : cross && cross->fleet && IsSkipped(*cross->fleet, cluster);
+    members.push_back(std::move(member));
+  }
+  return members;
+}
+
+std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
+                                   const std::vector<Member>& members) {
+  std::vector<std::string> turns;
+  for (const Member& member : members) {
+    const bool is_idle = member.waits_for_other_fleet && WantsTurn(*member.cluster) &&
+                         IsClusterReady(*member.cluster);
+    if (Has(fleet.status.updating, member.name) && NeedsTurn(*member.cluster) &&
+        !member.is_skipped && !is_idle)
+      turns.push_back(member.name);
   }
   const auto most = static_cast<std::size_t>(std::max(fleet.spec.max_updating, 0));
-  for (const api::EtcdCluster& cluster : clusters) {
-    const std::string& name = cluster.meta.name;
-    if (turns.size() < most && WantsTurn(cluster) && !cluster.meta.deleted && !Has(turns, name)) {
-      turns.push_back(name);
-    }
+  for (const Member& member : members) {
+    const bool is_due = WantsTurn(*member.cluster) && !member.cluster->meta.deleted &&
+                        !member.is_skipped && !member.waits_for_other_fleet;
+    if (turns.size() < most && is_due && !Has(turns, member.name)) turns.push_back(member.name);
   }
   std::ranges::sort(turns);
   return turns;
 }
 
-// Whether the cluster has applied the current defaults.
 bool HasAppliedDefaults(const api::EtcdFleet& fleet, const api::RawObject& defaults,
-                        const api::EtcdCluster& cluster) {
-  const api::ClusterFleetStatus& part = cluster.status.fleet;
-  if (part.name != fleet.meta.name) return false;
-  const auto completed = model::ApplyFleetDefaults(cluster, defaults);
-  return completed.ok() && !completed->refused && completed->defaults == part.defaults;
+                        const Member& member) {
+  FleetMembership membership = member.membership;
+  std::optional<FleetLink>& link =
+      fleet.spec.namespace_selector ? membership.cross_namespace : membership.local;
+  if (link && link->relation == FleetLink::Relation::kSelected) link->defaults = defaults;
+  const api::ClusterFleetStatus& applied = member.cluster->status.fleet;
+  const auto due = InheritFromFleets(*member.cluster, membership);
+  return due.ok() && !due->fleet.refuses_defaults && due->fleet.part.name == applied.name &&
+         due->fleet.part.defaults == applied.defaults;
+}
+
+// Counts the fields down to the second level, such as storage.size.
+void CountInherited(const Member& member, api::FleetStatus& status) {
+  const std::vector<api::FleetSource>& sources = member.cluster->status.fleet.sources;
+  const std::optional<FleetLink>& link = member.membership.cross_namespace;
+  if (sources.empty() || !link || sources.back().name != link->name) return;
+  const kube::Json defaults = ParseJson(sources.back().defaults.json);
+  if (!defaults.is_object()) return;
+  const auto count = [&](const std::string& field) {
+    if (status.inherited.size() < kInheritedMax || status.inherited.contains(field))
+      ++status.inherited[field];
+  };
+  for (const auto& [field, value] : defaults.items()) {
+    if (!value.is_object()) {
+      count(field);
+      continue;
+    }
+    for (const auto& inner : value.items()) count(field + "." + inner.key());
+  }
+}
+
+bool IsBroken(const api::EtcdCluster& cluster) {
+  return !cluster.status.update.failed.empty() ||
+         status::IsTrue(cluster.status.conditions, "Stalled") ||
+         status::IsTrue(cluster.status.conditions, "QuorumLost");
 }
 
 // "a, b and 7 more"
@@ -86,37 +154,74 @@ std::string NamesOf(const std::vector<std::string>& names) {
   return text + " and " + std::to_string(names.size() - kNamesMax) + " more";
 }
 
-Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& status,
-                      const std::vector<api::EtcdCluster>& clusters,
-                      const std::vector<std::string>& unready) {
-  if (!status.updating.empty()) {
-    return {
-        false, "Updating",
-        "updating: " + NamesOf(status.updating) + "; waiting: " + std::to_string(status.waiting)};
+std::string DescribeRollout(const api::EtcdFleet& fleet, const api::FleetStatus& status,
+                            const std::vector<Member>& members) {
+  std::string text =
+      "updating: " + NamesOf(status.updating) + "; waiting: " + std::to_string(status.waiting);
+  const auto broken = std::ranges::find_if(members, [&](const Member& member) {
+    return Has(status.updating, member.name) && IsBroken(*member.cluster);
+  });
+  if (broken == members.end()) return text;
+  std::string skipped;
+  for (const Member& member : members) {
+    if (member.is_skipped) skipped += member.name + ",";
   }
+  return text + "; the rollout has stopped at " + broken->name +
+         ". Correct spec.defaults, or go on without that cluster: kubectl -n " +
+         fleet.meta.namespace_name + " annotate --overwrite etcdfleet " + fleet.meta.name + " " +
+         std::string(kAnnotationSkip) + "=" + skipped + broken->name;
+}
+
+Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& status,
+                      const std::vector<Member>& members) {
+  if (!status.updating.empty()) return {false, "Updating", DescribeRollout(fleet, status, members)};
+  const auto names_if = [&](const auto& holds) {
+    std::vector<std::string> names;
+    for (const Member& member : members) {
+      if (!member.is_skipped && holds(member)) names.push_back(member.name);
+    }
+    return NamesOf(names);
+  };
   if (status.waiting > 0) {
+    const std::string held = names_if([](const Member& member) {
+      return member.waits_for_other_fleet && WantsTurn(*member.cluster);
+    });
     return {false, "UpdatesHeld",
             "clusters waiting for an update: " + std::to_string(status.waiting) +
-                "; raise spec.maxUpdating"};
+                (held.empty() || fleet.spec.max_updating == 0 ? "; raise spec.maxUpdating"
+                                                              : "; another fleet holds " + held)};
   }
+  const std::string unready =
+      names_if([](const Member& member) { return !IsClusterReady(*member.cluster); });
   if (!unready.empty()) {
     return {false, "ClustersNotReady",
-            "not Ready: " + NamesOf(unready) + "; see kubectl get etcdclusters"};
+            "not Ready: " + unready + "; see kubectl get etcdclusters" +
+                (fleet.spec.namespace_selector ? " -A" : "")};
   }
-  std::vector<std::string> behind;
-  for (const api::EtcdCluster& cluster : clusters) {
-    if (!HasAppliedDefaults(fleet, status.defaults, cluster)) behind.push_back(cluster.meta.name);
-  }
-  if (!behind.empty()) {
-    return {false, "DefaultsNotTaken",
-            "the current defaults are not applied yet to: " + NamesOf(behind)};
-  }
-  return {true, "AllClustersReady", "all clusters are Ready with the current defaults"};
+  const std::string behind = names_if(
+      [&](const Member& member) { return !HasAppliedDefaults(fleet, status.defaults, member); });
+  if (!behind.empty())
+    return {false, "DefaultsNotTaken", "the current defaults are not applied yet to: " + behind};
+  const auto skipped = std::ranges::count(members, true, &Member::is_skipped);
+  return {true, "AllClustersReady",
+          "all clusters are Ready with the current defaults" +
+              (skipped == 0 ? ""
+                            : ", except for " + std::to_string(skipped) + " in the annotation " +
+                                  std::string(kAnnotationSkip))};
+}
+
+// It keeps its valid defaults and its turns, and selects nothing.
+FleetReport Refuse(const api::EtcdFleet& fleet, Readiness readiness) {
+  FleetReport report{{}, std::move(readiness)};
+  report.status.defaults = fleet.status.defaults;
+  report.status.updating = fleet.status.updating;
+  return report;
 }
 
 }  // namespace
 
-FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdCluster>& clusters) {
+FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdCluster>& clusters,
+                     const Memberships& memberships) {
   FleetReport report;
   api::FleetStatus& status = report.status;
   std::string error;
@@ -126,22 +231,25 @@ FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdClu
     error = api::Describe(model::Validate(fleet));
     status.defaults = error.empty() ? fleet.spec.defaults : fleet.status.defaults;
   }
-  status.updating = NextTurns(fleet, clusters);
-  std::vector<std::string> unready;
-  for (const api::EtcdCluster& cluster : clusters) {
+  const std::vector<Member> members = MembersOf(fleet, clusters, memberships);
+  status.updating = NextTurns(fleet, members);
+  std::set<std::string> namespaces;
+  for (const Member& member : members) {
+    const api::EtcdCluster& cluster = *member.cluster;
     ++status.clusters;
     const std::string& phase = cluster.status.phase;
     ++status.phases[phase.empty() ? "Pending" : phase];
     const std::string& version = cluster.status.current_version;
     if (!version.empty()) ++status.versions[version];
-    if (IsClusterReady(cluster)) {
-      ++status.ready_clusters;
-    } else {
-      unready.push_back(cluster.meta.name);
-    }
-    if (WantsTurn(cluster) && !Has(status.updating, cluster.meta.name)) ++status.waiting;
+    if (IsClusterReady(cluster)) ++status.ready_clusters;
+    if (WantsTurn(cluster) && !member.is_skipped && !Has(status.updating, member.name))
+      ++status.waiting;
+    if (!fleet.spec.namespace_selector) continue;
+    namespaces.insert(cluster.meta.namespace_name);
+    CountInherited(member, status);
   }
-  report.readiness = ReadinessOf(fleet, status, clusters, unready);
+  status.namespaces = static_cast<std::int32_t>(namespaces.size());
+  report.readiness = ReadinessOf(fleet, status, members);
   if (!error.empty()) {
     report.readiness = {false, "InvalidDefaults",
                         error + "; the clusters keep their current defaults"};
@@ -154,7 +262,7 @@ Result<Requeue> FleetController::Reconcile(const kube::ObjectRef& ref) {
   // many.
   const auto read = TRY(context_.Read<api::EtcdFleet>(context_.live, resources::kEtcdFleets, ref));
   if (!read || read->meta.deleted) return Requeue{};
-  FleetReport report = ReportOn(*read, TRY(ClustersOf(*read)));
+  FleetReport report = TRY(Survey(*read));
   api::EtcdFleet after = *read;
   after.status = std::move(report.status);
   after.status.conditions = read->status.conditions;
@@ -162,17 +270,37 @@ Result<Requeue> FleetController::Reconcile(const kube::ObjectRef& ref) {
   return Requeue{};
 }
 
-Result<std::vector<api::EtcdCluster>> FleetController::ClustersOf(const api::EtcdFleet& fleet) {
-  const std::string& ns = fleet.meta.namespace_name;
-  auto clusters = TRY(ListObjects<api::EtcdCluster>(context_.cached, resources::kEtcdClusters, ns));
-  auto fleets = TRY(ListObjects<api::EtcdFleet>(context_.cached, resources::kEtcdFleets, ns));
-  std::erase_if(clusters, [&](const api::EtcdCluster& cluster) {
-    if (!model::Selects(fleet.spec.selector, cluster)) return true;
-    const api::EtcdFleet* first = FleetOf(fleets, cluster);
-    return first != nullptr && first->meta.name < fleet.meta.name;
+Result<FleetReport> FleetController::Survey(const api::EtcdFleet& fleet) {
+  kube::Reader& cached = context_.cached;
+  const bool crosses = fleet.spec.namespace_selector.has_value();
+  if (crosses && fleet.meta.namespace_name != cached.own_namespace()) {
+    return Refuse(fleet, {false, "NotInOperatorNamespace",
+                          "the fleet selects nothing, because spec.namespaceSelector is allowed "
+                          "only in the operator's own namespace; remove that field"});
+  }
+  const auto own = crosses ? cached.Get(resources::kNamespaces, {"", fleet.meta.namespace_name})
+                           : Result<kube::Json>(kube::Json());
+  if (!own.ok() && kube::IsForbidden(own.error())) {
+    return Refuse(fleet, {false, "NamespacesForbidden",
+                          "the fleet selects nothing, because the operator may not read "
+                          "Namespaces; let it list and watch them, as its chart does"});
+  }
+  FleetDirectory directory(cached);
+  TRY(directory.Update(fleet));
+  std::vector<api::EtcdCluster> clusters;
+  Memberships memberships;
+  for (api::EtcdCluster& cluster : TRY(ListObjects<api::EtcdCluster>(
+           cached, resources::kEtcdClusters, crosses ? "" : fleet.meta.namespace_name))) {
+    FleetMembership membership = TRY(directory.MembershipOf(cluster));
+    const std::optional<FleetLink>& link = crosses ? membership.cross_namespace : membership.local;
+    if (!link || !link->fleet || link->fleet->meta.name != fleet.meta.name) continue;
+    memberships[NameInFleet(fleet, cluster)] = std::move(membership);
+    clusters.push_back(std::move(cluster));
+  }
+  std::ranges::sort(clusters, {}, [](const api::EtcdCluster& one) {
+    return std::tie(one.meta.namespace_name, one.meta.name);
   });
-  std::ranges::sort(clusters, {}, [](const api::EtcdCluster& one) { return one.meta.name; });
-  return clusters;
+  return ReportOn(fleet, clusters, memberships);
 }
 
 }  // namespace quorate::op::controllers::fleet

@@ -5,21 +5,40 @@
 // has the turn while its name is in status.updating. It keeps the turn until it is Ready with the
 // new spec, so a spec that breaks one cluster does not reach the others.
 //
+// A cross-namespace fleet gives a turn only to a cluster that has the turn of its local fleet.
+//
 // Invalid defaults change no cluster: status.defaults keeps the newest valid ones.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
 #pragma once
 
+#include <map>
+#include <string>
 #include <vector>
 
 #include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_fleet.h"
 #include "operator/controllers/access_object.h"
 #include "operator/controllers/context.h"
+#include "operator/controllers/fleet_directory.h"
 #include "operator/runtime/controller.h"
 
 namespace quorate::op::controllers::fleet {
+
+// The fleet's status without its conditions, and its Ready condition.
+struct FleetReport {
+  api::FleetStatus status;
+  Readiness readiness;
+};
+
+// By NameInFleet. A cluster without an entry belongs to this fleet alone.
+using Memberships = std::map<std::string, FleetMembership>;
+
+// `clusters` are the fleet's clusters as stored, without the defaults applied, in the order in
+// which they get their turns. Pure.
+FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdCluster>& clusters,
+                     const Memberships& memberships = {});
 
 class FleetController : public runtime::Reconciler {
  public:
@@ -28,17 +47,9 @@ class FleetController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
-  Result<std::vector<api::EtcdCluster>> ClustersOf(const api::EtcdFleet& fleet);
+  Result<FleetReport> Survey(const api::EtcdFleet& fleet);
 
   const Context context_;
 };
-
-// The fleet's status without its conditions, and its Ready condition. `clusters` are the fleet's
-// clusters as stored, without the defaults applied. Pure.
-struct FleetReport {
-  api::FleetStatus status;
-  Readiness readiness;
-};
-FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdCluster>& clusters);
 
 }  // namespace quorate::op::controllers::fleet

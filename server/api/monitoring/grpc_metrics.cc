@@ -53,10 +53,13 @@ void CollectDurations(const rpc::MethodCounters& counters, const Names& names, E
 
 }  // namespace
 
-void CollectGrpc(const rpc::Router& router, Exposition& out) {
+void CollectGrpc(const rpc::Router& router, GrpcSeries series, Exposition& out) {
+  const bool is_sparse = series == GrpcSeries::kUsed;
   for (const auto& [path, method] : router.methods()) {
     const Names names = NamesOf(path, method.streaming != nullptr);
     const rpc::MethodCounters& counters = *method.counters;
+    // etcd's dashboard subtracts the ended streams from the started ones, and needs both.
+    if (is_sparse && counters.started == 0 && method.streaming == nullptr) continue;
     const auto count = [&](const char* name, const char* help, std::uint64_t value) {
       out.Counter(name, help, static_cast<double>(value),
                   {{"grpc_type", names.type},
@@ -67,6 +70,7 @@ void CollectGrpc(const rpc::Router& router, Exposition& out) {
     count("grpc_server_msg_received_total", "Number of gRPC messages received.", counters.received);
     count("grpc_server_msg_sent_total", "Number of gRPC messages sent.", counters.sent);
     for (std::size_t code = 0; code < kCodeNames.size(); ++code) {
+      if (is_sparse && code != 0 && counters.handled[code] == 0) continue;
       out.Counter("grpc_server_handled_total", "Number of gRPC calls completed, by status code.",
                   static_cast<double>(counters.handled[code]),
                   {{"grpc_type", names.type},

@@ -313,7 +313,8 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
       CollectPeers(context, *out);
       CollectTraffic(context, *out);
       CollectProcess(context, *out);
-      CollectGrpc(clients.router(), *out);
+      const bool is_sparse = exchange->request().query() == "grpc=used";
+      CollectGrpc(clients.router(), is_sparse ? GrpcSeries::kUsed : GrpcSeries::kAll, *out);
       http::HttpResponse response;
       response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
       response.body = out->Text();

@@ -22,6 +22,11 @@ quorate_test(operator_release SOURCES release_test.cc release_deletion_test.cc i
     operator_controllers operator_controllers_auth operator_pki
   LINKS vendor::json vendor::mimalloc LABELS sim)
 target_compile_definitions(operator_release_test PRIVATE QUORATE_VERSION="${PROJECT_VERSION}")
+quorate_test(operator_fleet SOURCES cross_namespace_fleet_test.cc USES scene operator_app operator_kube base
+  LINKS vendor::json vendor::mimalloc LABELS sim COST 20)
+add_test(NAME full.fleet COMMAND operator_fleet_test --gtest_filter=*ABadDefault*)
+set_tests_properties(full.fleet PROPERTIES LABELS slow TIMEOUT 3600 ENVIRONMENT QUORATE_NAMESPACES=200
+  FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}")
 # A separate program, because it asks the C library's malloc how much memory a cluster needs.
 quorate_test(operator_many SOURCES many_clusters_test.cc USES scene operator_app LINKS vendor::json LABELS sim extended COST 50)
 quorate_test(operator_real APART SOURCES real_apiserver_test.cc

@@ -110,6 +110,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.identity = name;
   wiring.image = own_image;
   wiring.options.pod_namespace = "quorate-system";
+  wiring.options.namespaces = watched_namespaces;
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;
   wiring.connect = [this, faults = process->faults.get()](

@@ -74,6 +74,7 @@ class Scene {
   std::function<std::string()> archiver_status;  // what an archive pod reports; may be empty
   model::OperatorImage own_image{"quorate"};     // of the operators that start from now on
   bool blocks_client_ports = false;              // for the operator, as a NetworkPolicy would
+  std::vector<std::string> watched_namespaces;   // of the operators that start from now on
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator has looped without ever becoming idle

@@ -2563,12 +2563,14 @@ spec:
                   title: ClusterFleetStatus
                   type: object
                   description: >-
-                    What the cluster inherits from the EtcdFleet that selects it. The cluster's spec is not modified.
+                    What the cluster inherits from the EtcdFleets that select it. The cluster's spec is not modified.
                   properties:
                     name:
                       type: string
-                      description: Name of the EtcdFleet. Unset if no fleet selects the cluster.
-                      maxLength: 253
+                      description: >-
+                        Name of the EtcdFleet in this namespace, or else NAMESPACE/NAME of the one that selects this
+                        namespace. Unset if no fleet selects the cluster.
+                      maxLength: 317
                     defaults:
                       type: object
                       description: The spec fields that are inherited from the fleet.
@@ -2578,6 +2580,25 @@ spec:
                       description: >-
                         Which of the fleet's defaults the cluster cannot use, and why. Unset if there is no problem.
                       maxLength: 32768
+                    sources:
+                      type: array
+                      description: >-
+                        Which of the defaults come from which fleet, in the order of precedence. It is set only if a
+                        fleet selects this namespace.
+                      maxItems: 2
+                      items:
+                        title: FleetSource
+                        type: object
+                        description: What the cluster inherits from one EtcdFleet.
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the EtcdFleet, or NAMESPACE/NAME if it has a namespaceSelector.
+                            maxLength: 317
+                          defaults:
+                            type: object
+                            description: The spec fields that are inherited from it.
+                            x-kubernetes-preserve-unknown-fields: true
                 conditions:
                   type: array
                   description: >-
