@@ -12,7 +12,7 @@ programs=(bin/quorate-server bin/quoratectl bin/quorate-operator) endings=a
 headers=(boost/asio.hpp nlohmann/json.hpp CLI/CLI.hpp) implicit=()
 if [ "${1:-}" = --static ]; then
   shift
-  programs=(static/bin/quorate-server static/bin/quoratectl) endings='a|so[.0-9]*'
+  programs=(static/bin/quorate-server-static static/bin/quoratectl-static) endings='a|so[.0-9]*'
   implicit=(libc.a libstdc++.a libcurl.so libsnappy.a libbz2.a)
 fi
 build=${1:-$(dirname "${BASH_SOURCE[0]}")/../build/release}

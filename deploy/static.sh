@@ -84,8 +84,8 @@ pack() {
   [ "$ARCH" = amd64 ] || strip=aarch64-linux-gnu-strip
   rm -rf "$folder"
   mkdir -p "$folder" "$OUTPUT"
-  "$strip" -o "$folder/quorate-server" "$STATIC/bin/quorate-server"
-  "$strip" -o "$folder/quoratectl" "$STATIC/bin/quoratectl"
+  "$strip" -o "$folder/quorate-server" "$STATIC/bin/quorate-server-static"
+  "$strip" -o "$folder/quoratectl" "$STATIC/bin/quoratectl-static"
   # Copies instead of links, because installation scripts extract or move single files.
   cp "$folder/quorate-server" "$folder/etcd"
   cp "$folder/quoratectl" "$folder/etcdctl"

@@ -8,7 +8,7 @@ function(quorate_static_program program)
   get_target_property(directory ${program} SOURCE_DIR)
   add_executable(${program}-static EXCLUDE_FROM_ALL "${directory}/main.cc" deploy/static/builtin_nss.cc ${P_SOURCES})
   target_link_libraries(${program}-static PRIVATE ${libraries} ${P_LINKS})
-  set_target_properties(${program}-static PROPERTIES QUORATE_CARRIES_LIBRARIES ON OUTPUT_NAME ${program}
+  set_target_properties(${program}-static PROPERTIES QUORATE_CARRIES_LIBRARIES ON
     RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/static/bin"
     CXX_LINKER_LAUNCHER "${PROJECT_SOURCE_DIR}/foundation/cmake/link-static.sh;${PROJECT_BINARY_DIR}/static/lib")
 endfunction()

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/strings.h"
+#include "operator/cluster/status/conditions.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/api_error.h"
 #include "operator/model/fleet_defaults.h"
@@ -37,13 +38,14 @@ FleetLink Lost(const api::FleetSource& source, std::string why) {
 // One edit of a namespaceSelector can drop hundreds of clusters, so each restarts without the
 // defaults in its turn.
 bool IsStillLeaving(const api::EtcdCluster& cluster, const std::string& fleet) {
-  const api::ClusterStatus& status = cluster.status;
-  const auto source = std::ranges::find(status.fleet.sources, fleet, &api::FleetSource::name);
-  return source != status.fleet.sources.end() &&
-         (!source->defaults.json.empty() ||
-          std::min(status.updated_replicas, status.ready_replicas) < status.replicas ||
-          status.plan.operation != api::Operation::kNone ||
-          std::ranges::count(status.conditions, "UpdateWaits", &api::Condition::type) > 0);
+  const std::vector<api::FleetSource>& sources = cluster.status.fleet.sources;
+  const auto source = std::ranges::find(sources, fleet, &api::FleetSource::name);
+  if (source == sources.end()) return false;
+  return !source->defaults.json.empty() ||
+         cluster.status.updated_replicas < cluster.spec.replicas ||
+         cluster.status.plan.operation != api::Operation::kNone ||
+         status::IsTrue(cluster.status.conditions, "UpdateWaits") ||
+         !status::IsTrue(cluster.status.conditions, "Ready");
 }
 
 }  // namespace
