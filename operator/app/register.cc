@@ -168,8 +168,9 @@ ControlLoops::Map UsersWithRole(kube::Reader& reader) {
 
 // The EtcdFleets that a change of a cluster, a fleet or a Namespace can concern: all of its
 // namespace, and all cross-namespace fleets. A cluster may have left one.
-ControlLoops::Map FleetsOver(kube::Reader& reader) {
-  return [&reader](const Json& changed) {
+ControlLoops::Map FleetsOver(ControlLoops& loops) {
+  return [&loops](const Json& changed) {
+    kube::Reader& reader = loops.caches();
     std::vector<ObjectRef> refs;
     const std::string own = kube::Namespace(changed);
     for (const std::string& ns : {own, std::string(reader.own_namespace())}) {
@@ -177,7 +178,8 @@ ControlLoops::Map FleetsOver(kube::Reader& reader) {
       const auto fleets = reader.List(resources::kEtcdFleets, ns, "");
       if (!fleets.ok()) continue;
       for (const kube::ObjectPtr& fleet : *fleets) {
-        if (ns == own || kube::Find(*fleet, "/spec/namespaceSelector") != nullptr)
+        if ((ns == own && loops.IsWatched(ns)) ||
+            kube::Find(*fleet, "/spec/namespaceSelector") != nullptr)
           refs.push_back(kube::RefOf(*fleet));
       }
     }
@@ -297,7 +299,7 @@ void RegisterFleets(ControlLoops& loops, Controller& cluster, const Controllers&
   loops.Watch(resources::kEtcdFleets, "", cluster, ClustersThatWaitFor(cached));
   for (const kube::Resource& resource :
        {resources::kEtcdFleets, resources::kEtcdClusters, resources::kNamespaces})
-    loops.Watch(resource, "", fleet, FleetsOver(cached));
+    loops.Watch(resource, "", fleet, FleetsOver(loops));
   loops.MarkOptional(resources::kEtcdFleets);
   loops.WatchOwnNamespace(resources::kEtcdFleets);
   loops.AllowForbidden(resources::kNamespaces);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/strings.h"
+#include "operator/cluster/plan/gate.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/api_error.h"
@@ -33,19 +34,6 @@ std::optional<api::FleetSource> FindRecordedSource(const api::EtcdCluster& clust
 FleetLink Lost(const api::FleetSource& source, std::string why) {
   return {source.name, FleetLink::Relation::kLost, nullptr,
           model::DefaultsOfDeletedFleet(source.defaults), std::move(why)};
-}
-
-// One edit of a namespaceSelector can drop hundreds of clusters, so each restarts without the
-// defaults in its turn.
-bool IsStillLeaving(const api::EtcdCluster& cluster, const std::string& fleet) {
-  const std::vector<api::FleetSource>& sources = cluster.status.fleet.sources;
-  const auto source = std::ranges::find(sources, fleet, &api::FleetSource::name);
-  if (source == sources.end()) return false;
-  return !source->defaults.json.empty() ||
-         cluster.status.updated_replicas < cluster.spec.replicas ||
-         cluster.status.plan.operation != api::Operation::kNone ||
-         status::IsTrue(cluster.status.conditions, "UpdateWaits") ||
-         !status::IsTrue(cluster.status.conditions, "Ready");
 }
 
 }  // namespace
@@ -79,7 +67,11 @@ Result<std::optional<FleetLink>> FleetDirectory::FindLocal(const api::EtcdCluste
   const auto before = FindRecordedSource(cluster, /*cross_namespace=*/false);
   if (!before) return std::optional<FleetLink>();
   const auto same = fleets->find(before->name);
-  if (same == fleets->end()) return std::optional(Lost(*before, "no longer exists"));
+  if (same == fleets->end()) {
+    const bool is_superseded =
+        before->defaults.json.empty() && !cluster.status.fleet.sources.empty();
+    return is_superseded ? std::nullopt : std::optional(Lost(*before, "no longer exists"));
+  }
   if (same->second->spec.namespace_selector &&
       cluster.meta.namespace_name != cached_.own_namespace())
     return std::optional(Lost(*before, "is refused because of its namespaceSelector"));
@@ -90,16 +82,18 @@ Result<std::optional<FleetLink>> FleetDirectory::FindCrossNamespace(
     const api::EtcdCluster& cluster) {
   const std::string own(cached_.own_namespace());
   const auto before = FindRecordedSource(cluster, /*cross_namespace=*/true);
+  // One edit of a selector can drop hundreds of clusters, so they keep what they have.
   const auto lost = [&](const char* why) {
-    return before ? std::optional(Lost(*before, why)) : std::nullopt;
+    const bool matters = before && (!before->defaults.json.empty() || WaitsForTurn(cluster));
+    return matters ? std::optional(Lost(*before, why)) : std::nullopt;
   };
   if (own.empty()) return lost("no longer exists");
-  std::shared_ptr<const api::EtcdFleet> previous;
+  bool still_exists = false;
   std::optional<api::Labels> labels;
   for (const auto& [name, fleet] : *TRY(FleetsIn(own))) {
-    if (!fleet->spec.namespace_selector) continue;
     const std::string full_name = kube::ToString({own, name});
-    if (before && before->name == full_name) previous = fleet;
+    still_exists |= before && before->name == full_name;
+    if (!fleet->spec.namespace_selector) continue;
     if (!labels) {
       // A namespace that is not cached yet is an error, or its cluster would form without defaults.
       const auto ns = cached_.Get(kube::resources::kNamespaces, {"", cluster.meta.namespace_name});
@@ -111,10 +105,7 @@ Result<std::optional<FleetLink>> FleetDirectory::FindCrossNamespace(
         model::Selects(fleet->spec.selector, cluster))
       return std::optional(Selected(full_name, fleet));
   }
-  if (!before || !previous) return lost("no longer exists");
-  if (!IsStillLeaving(cluster, before->name))
-    return std::optional(FleetLink{before->name, FleetLink::Relation::kLeft});
-  return std::optional(FleetLink{before->name, FleetLink::Relation::kLeaving, previous});
+  return lost(still_exists ? "no longer selects the cluster" : "no longer exists");
 }
 
 Result<FleetMembership> FleetDirectory::MembershipOf(const api::EtcdCluster& cluster) {
@@ -136,6 +127,12 @@ bool IsSkipped(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster) {
   return std::ranges::any_of(strings::Split(skip->second, ','), [&](const std::string& one) {
     return strings::Trim(one, " \t\r\n") == name;
   });
+}
+
+bool WaitsForTurn(const api::EtcdCluster& cluster) {
+  const api::Condition* waits = status::FindCondition(cluster.status.conditions, "UpdateWaits");
+  return waits != nullptr && waits->status == api::ConditionStatus::kTrue &&
+         waits->reason == plan::kHeldByFleet;
 }
 
 bool HasTurn(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster) {

@@ -27,14 +27,13 @@ inline constexpr std::string_view kAnnotationSkip = "quorate.dev/skip";
 struct FleetLink {
   enum class Relation : std::uint8_t {
     kSelected,
-    kLeaving,  // no longer selected, but it takes a turn to drop the defaults
-    kLeft,
-    kLost,  // the fleet is gone or unusable
+    kLeft,  // the local fleet no longer selects the cluster, which drops its defaults
+    kLost,  // the cluster keeps the last defaults
   };
 
   std::string name;  // NAMESPACE/NAME for a cross-namespace fleet
   Relation relation = Relation::kSelected;
-  std::shared_ptr<const api::EtcdFleet> fleet{};  // only while the cluster takes its turns
+  std::shared_ptr<const api::EtcdFleet> fleet{};  // only with kSelected
   api::RawObject defaults{};                      // that the cluster is to get from it
   std::string why_lost{};                         // follows the fleet's name in a sentence
 };
@@ -66,6 +65,7 @@ class FleetDirectory {
 // The name of one of the fleet's clusters in its status and annotations.
 std::string NameInFleet(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster);
 bool IsSkipped(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster);
+bool WaitsForTurn(const api::EtcdCluster& cluster);
 // Whether the fleet lets the cluster restart healthy members now.
 bool HasTurn(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster);
 

@@ -40,15 +40,21 @@ std::string DescribeProblem(const FleetMembership& membership, std::string of_de
 void CheckTurns(const api::EtcdCluster& cluster, const FleetMembership& membership,
                 plan::FleetFacts& facts) {
   for (const auto* link : {&membership.local, &membership.cross_namespace}) {
-    if (!*link || !(*link)->fleet) continue;
+    if (!Is(*link, Relation::kSelected)) continue;
     const api::EtcdFleet& fleet = *(*link)->fleet;
     if (HasTurn(fleet, cluster)) continue;
     facts.holder = (*link)->name;
     facts.budget_exhausted = true;
     facts.max_updating = fleet.spec.max_updating;
-    facts.is_skipped = IsSkipped(fleet, cluster);
+    if (IsSkipped(fleet, cluster)) facts.why_no_turn = "skips this cluster";
     return;
   }
+  // The rollout may have stopped at a bad default, and losing its fleet must not let it go on.
+  const std::optional<FleetLink>& cross = membership.cross_namespace;
+  if (!Is(cross, Relation::kLost) || !WaitsForTurn(cluster)) return;
+  facts.holder = cross->name;
+  facts.budget_exhausted = true;
+  facts.why_no_turn = cross->why_lost + "; the update goes on when a fleet selects this namespace";
 }
 
 }  // namespace
@@ -57,13 +63,15 @@ Result<FleetCluster> InheritFromFleets(api::EtcdCluster cluster,
                                        const FleetMembership& membership) {
   const auto& [local, cross] = membership;
   if (!local && !cross) return FleetCluster{std::move(cluster), {}};
-  const model::FleetLayers layers{DefaultsOf(local), DefaultsOf(cross)};
+  // What remains of a deleted local fleet only fills the gaps.
+  const bool is_reversed = Is(local, Relation::kLost) && Is(cross, Relation::kSelected);
+  model::FleetLayers layers{DefaultsOf(local), DefaultsOf(cross)};
+  if (is_reversed) std::swap(layers.upper, layers.lower);
   model::DefaultedCluster completed = TRY(model::ApplyFleetDefaults(cluster, MergeLayers(layers)));
   FleetCluster out{std::move(completed.cluster), {}};
   api::ClusterFleetStatus& part = out.fleet.part;
   const bool has_local = local && local->relation != Relation::kLeft;
-  const bool has_cross = cross && cross->relation != Relation::kLeft;
-  if (!has_local && !has_cross) {
+  if (!has_local && !cross) {
     // The cluster keeps the defaults that its own spec cannot replace.
     if (completed.defaults.json.empty()) return out;
     part = {cluster.status.fleet.name, std::move(completed.defaults),
@@ -73,11 +81,11 @@ Result<FleetCluster> InheritFromFleets(api::EtcdCluster cluster,
   }
   part = {has_local ? local->name : cross->name, std::move(completed.defaults),
           DescribeProblem(membership, std::move(completed.problem))};
-  if (has_cross) {
+  if (cross) {
     model::FleetLayers taken = SplitLayers(part.defaults, layers);
-    if (cross->relation == Relation::kLeaving) taken.cross_namespace = {};
-    if (has_local) part.sources.push_back({local->name, std::move(taken.local)});
-    part.sources.push_back({cross->name, std::move(taken.cross_namespace)});
+    if (is_reversed) std::swap(taken.upper, taken.lower);
+    if (has_local) part.sources.push_back({local->name, std::move(taken.upper)});
+    part.sources.push_back({cross->name, std::move(taken.lower)});
   }
   out.fleet.refuses_defaults = completed.refused;
   CheckTurns(out.cluster, membership, out.fleet);

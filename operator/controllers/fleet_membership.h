@@ -4,8 +4,8 @@
 // see the same spec. What is written back to Kubernetes comes from the object itself.
 //
 // A cluster keeps its current defaults if their fleet is deleted or cannot be read, because an
-// accidental deletion must not restart a hundred clusters. It loses them when it is no longer
-// selected.
+// accidental deletion must not restart a hundred clusters. It loses those of a local fleet when it
+// is no longer selected.
 //
 // Thread: any.
 #pragma once

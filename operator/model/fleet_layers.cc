@@ -41,17 +41,17 @@ void Overlay(Json& lower, const Json& upper, const Json& crd_default, const std:
   }
 }
 
-// Returns the parts of `taken` that are from the local and from the cross-namespace fleet.
-std::pair<Json, Json> Split(const Json& taken, const Json& local, const Json& cross,
+// Returns the parts of `taken` that are from the upper and from the lower layer.
+std::pair<Json, Json> Split(const Json& taken, const Json& upper, const Json& lower,
                             const std::string& path) {
-  if (path == kPodSpecPath) return {local, cross};
-  if (cross.is_null() || taken == local) return {taken, Json()};
-  if (local.is_null() || taken == cross) return {Json(), taken};
+  if (path == kPodSpecPath) return {upper, lower};
+  if (lower.is_null() || taken == upper) return {taken, Json()};
+  if (upper.is_null() || taken == lower) return {Json(), taken};
   if (!taken.is_object()) return {taken, Json()};
   std::pair<Json, Json> parts;
   for (const auto& [field, value] : taken.items()) {
     auto [first, second] =
-        Split(value, FieldOf(local, field), FieldOf(cross, field),
+        Split(value, FieldOf(upper, field), FieldOf(lower, field),
               path.empty() ? field : std::string(path).append(".").append(field));
     if (!first.is_null()) parts.first[field] = std::move(first);
     if (!second.is_null()) parts.second[field] = std::move(second);
@@ -62,20 +62,20 @@ std::pair<Json, Json> Split(const Json& taken, const Json& local, const Json& cr
 }  // namespace
 
 api::RawObject MergeLayers(const FleetLayers& layers) {
-  if (layers.local.json.empty()) return layers.cross_namespace;
-  if (layers.cross_namespace.json.empty()) return layers.local;
+  if (layers.upper.json.empty()) return layers.lower;
+  if (layers.lower.json.empty()) return layers.upper;
   static const Json kCrdDefaults = api::ToJson(api::EtcdCluster())["spec"];
-  const Json local = ObjectOf(layers.local);
-  Json merged = ObjectOf(layers.cross_namespace);
+  const Json upper = ObjectOf(layers.upper);
+  Json merged = ObjectOf(layers.lower);
   const Json minimum = FieldOf(merged, "version");
   // TLS settings for one mode do not apply with another mode.
-  const Json mode = FieldOf(FieldOf(local, "tls"), "mode");
+  const Json mode = FieldOf(FieldOf(upper, "tls"), "mode");
   if (!mode.is_null() && FieldOf(merged, "tls").is_object() &&
       mode != FieldOf(merged["tls"], "mode")) {
     merged["tls"].erase("secrets");
     merged["tls"].erase("issuerRef");
   }
-  Overlay(merged, local, kCrdDefaults, "");
+  Overlay(merged, upper, kCrdDefaults, "");
   const auto release = [](const Json& version) {
     return api::ReleaseOf(version.get<std::string>());
   };
@@ -86,14 +86,15 @@ api::RawObject MergeLayers(const FleetLayers& layers) {
 }
 
 FleetLayers SplitLayers(const api::RawObject& taken, const FleetLayers& layers) {
-  if (layers.local.json.empty()) return {{}, taken};
+  if (layers.upper.json.empty()) return {{}, taken};
+  if (layers.lower.json.empty()) return {taken, {}};
   if (taken.json.empty()) return {};
-  const auto [local, cross] =
-      Split(ObjectOf(taken), ObjectOf(layers.local), ObjectOf(layers.cross_namespace), "");
+  const auto [upper, lower] =
+      Split(ObjectOf(taken), ObjectOf(layers.upper), ObjectOf(layers.lower), "");
   const auto raw = [](const Json& part) {
     return api::RawObject{part.empty() ? "" : DumpJson(part)};
   };
-  return {raw(local), raw(cross)};
+  return {raw(upper), raw(lower)};
 }
 
 }  // namespace quorate::op::model

@@ -1,4 +1,4 @@
-// FleetLayers: the defaults of a cluster's two EtcdFleets, of which that of its namespace wins.
+// FleetLayers: the defaults of a cluster's two EtcdFleets, of which the upper one wins.
 //
 // Thread: pure functions.
 #pragma once
@@ -8,11 +8,11 @@
 namespace quorate::op::model {
 
 struct FleetLayers {
-  api::RawObject local;
-  api::RawObject cross_namespace;
+  api::RawObject upper;
+  api::RawObject lower;
 };
 
-// Merges them by the rules of ApplyFleetDefaults, as if `local` were the cluster's spec.
+// Merges them by the rules of ApplyFleetDefaults, as if `upper` were the cluster's spec.
 api::RawObject MergeLayers(const FleetLayers& layers);
 
 // Which layer each of the values in `taken` has come from.

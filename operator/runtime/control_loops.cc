@@ -107,11 +107,13 @@ Reflector& ControlLoops::AddReflector(Source& source, const std::string& ns) {
       [&source](const Change& change) { source.Enqueue(change.object()); }));
 }
 
+bool ControlLoops::IsWatched(std::string_view ns) const {
+  return options_.namespaces.empty() || std::ranges::count(options_.namespaces, ns) > 0;
+}
+
 void ControlLoops::WatchOwnNamespace(const kube::Resource& resource) {
   const std::string& own = options_.own_namespace;
-  if (own.empty() || options_.namespaces.empty() ||
-      std::ranges::count(options_.namespaces, own) > 0)
-    return;
+  if (own.empty() || IsWatched(own)) return;
   Source& source = SourceOf(resource);
   source.may_be_forbidden = &AddReflector(source, own);
 }
@@ -227,7 +229,7 @@ bool ControlLoops::synced() const {
   return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
       if (namespaces_.IsLockedOut(reflector->ns()) || source->IsWaived(*reflector)) return true;
-      return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
+      return reflector->synced() || (!source->is_needed && reflector->access().is_unavailable);
     });
   });
 }

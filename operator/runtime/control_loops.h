@@ -63,6 +63,8 @@ class ControlLoops {
   // forbidden there. REQUIRES: the kind is watched, and is optional.
   void WatchOwnNamespace(const kube::Resource& resource);
 
+  bool IsWatched(std::string_view ns) const;
+
   Caches& caches() { return caches_; }
   void AddChecks(Health& health);
 

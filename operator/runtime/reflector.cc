@@ -58,10 +58,12 @@ Reflector::Access Reflector::access() const {
 }
 
 bool Reflector::StepList(const kube::ListOptions& options) {
+  constexpr int kFailedListsMax = 8;
   const io::Clock::Instant sent = clock_.Now();
   auto page = client_.ListPage(informer_.options().resource, informer_.options().ns, options);
   const bool failed = !page.ok();
   const bool forbidden = failed && kube::ReasonOf(page.error()) == kube::Reason::kForbidden;
+  const bool missing = failed && kube::IsNotFound(page.error());
   const bool complete = !failed && page->continue_token.empty();
   if (page.ok()) {
     informer_.OnPage(std::move(page).value(), clock_.Now());
@@ -77,6 +79,8 @@ bool Reflector::StepList(const kube::ListOptions& options) {
   Publish();
   MutexLock lock(mutex_);
   if (failed) access_.last_failure = sent;
+  failed_lists_ = failed ? failed_lists_ + 1 : 0;
+  access_.is_unavailable = forbidden || missing || failed_lists_ >= kFailedListsMax;
   if (complete && access_.forbidden) access_.allowed_again = sent;
   if (complete || forbidden) access_.forbidden = forbidden;
   return true;

@@ -26,6 +26,7 @@ class Reflector {
     bool forbidden = false;  // a list was refused with 403, and none has completed since
     io::Clock::Instant allowed_again{};              // when that ended last
     std::optional<io::Clock::Instant> last_failure;  // when the last list that failed was sent
+    bool is_unavailable = false;  // the kind is missing or forbidden, or many lists have failed
   };
 
   Reflector(kube::Client& client, io::Clock& clock, io::Random& random, Informer::Options options,
@@ -61,6 +62,7 @@ class Reflector {
   bool stopped_ QUORATE_GUARDED_BY(mutex_) = false;
   std::string trouble_ QUORATE_GUARDED_BY(mutex_);
   Access access_ QUORATE_GUARDED_BY(mutex_);
+  int failed_lists_ QUORATE_GUARDED_BY(mutex_) = 0;  // in a row
   std::shared_ptr<kube::WatchStream> watch_ QUORATE_GUARDED_BY(mutex_);
 };
 

@@ -13,8 +13,8 @@ fail() { printf 'compose: %s\n' "$*" >&2; exit 1; }
 if [ $# = 0 ]; then
   trap stop_docker EXIT
   "$ROOT/deploy/packages.sh" cluster compose >&2
-  "$ROOT/deploy/image.sh" --bin "${QUORATE_BIN:-$ROOT/build/release/bin}" --output "$WORK/image.tar" --no-load
   install_docker
+  "$ROOT/deploy/image.sh" --bin "${QUORATE_BIN:-$ROOT/build/release/bin}" --output "$WORK/image.tar" --no-load
   unshare --net --mount "$ROOT/tests/release/compose.sh" "$WORK"
   exit
 fi

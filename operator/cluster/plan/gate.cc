@@ -65,7 +65,8 @@ std::optional<Hold> CheckFleet(const View& view) {
   const FleetFacts& fleet = view.observed().fleet;
   if (!fleet.budget_exhausted && fleet.max_updating > 0) return std::nullopt;
   const std::string name = "EtcdFleet " + (fleet.holder.empty() ? fleet.part.name : fleet.holder);
-  if (fleet.is_skipped) return Hold{WaitReason::kFleet, name + ", which skips this cluster", {}};
+  if (!fleet.why_no_turn.empty())
+    return Hold{WaitReason::kFleet, name + ", which " + fleet.why_no_turn, {}};
   if (fleet.max_updating == 0) {
     return Hold{WaitReason::kFleet, name + ", whose maxUpdating of 0 blocks all updates", {}};
   }

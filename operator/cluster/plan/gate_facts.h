@@ -27,7 +27,7 @@ struct FleetFacts {
   bool budget_exhausted = false;  // a fleet gives the cluster no turn
   std::int32_t max_updating = 1;  // of that fleet
   std::string holder{};           // its name; empty: part.name
-  bool is_skipped = false;        // by its annotation
+  std::string why_no_turn{};      // follows "which", if no turn is to be expected
   bool refuses_defaults = false;  // the cluster keeps its previous ones
 
   bool operator==(const FleetFacts&) const = default;

@@ -178,6 +178,8 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   KeepApprovals(context_, resources::kEtcdClusters, ref);
   auto pass = Begin(*cluster);
   auto upkeep = RunUpkeep(context_, ref, pass.ok() ? &pass->cluster : &*cluster, pass.ok());
+  if (!pass.ok() && pass.error().code == Code::kUnavailable)
+    return Unreadable(*cluster, pass.error());
   if (!pass.ok()) return Refused(*cluster, pass.error());
   const Status looked = Look(*pass, context_.cached);
   if (!looked.ok()) return Unreadable(*cluster, looked.error());

@@ -10,7 +10,6 @@
 
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
-#include "operator/cluster/plan/gate.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/controllers/listing.h"
 #include "operator/kube/api_error.h"
@@ -34,11 +33,6 @@ const api::Condition* HeldUpdate(const api::EtcdCluster& cluster) {
   return waits != nullptr && waits->status == api::ConditionStatus::kTrue ? waits : nullptr;
 }
 
-bool WantsTurn(const api::EtcdCluster& cluster) {
-  const api::Condition* held = HeldUpdate(cluster);
-  return held != nullptr && held->reason == plan::kHeldByFleet;
-}
-
 bool IsClusterReady(const api::EtcdCluster& cluster) {
   return status::IsTrue(cluster.status.conditions, "Ready");
 }
@@ -51,7 +45,7 @@ bool NeedsTurn(const api::EtcdCluster& cluster) {
   if (!cluster.status.update.failed.empty()) return true;  // it was rolled back
   if (cluster.status.plan.operation != api::Operation::kNone) return true;
   if (std::ranges::any_of(cluster.status.update.tasks, &api::TaskAdmission::admitted)) return true;
-  if (HeldUpdate(cluster) != nullptr) return WantsTurn(cluster);
+  if (HeldUpdate(cluster) != nullptr) return WaitsForTurn(cluster);
   return !IsClusterReady(cluster) || cluster.status.updated_replicas < cluster.status.replicas;
 }
 
@@ -90,7 +84,7 @@ std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
                                    const std::vector<Member>& members) {
   std::vector<std::string> turns;
   for (const Member& member : members) {
-    const bool is_idle = member.waits_for_other_fleet && WantsTurn(*member.cluster) &&
+    const bool is_idle = member.waits_for_other_fleet && WaitsForTurn(*member.cluster) &&
                          IsClusterReady(*member.cluster);
     if (Has(fleet.status.updating, member.name) && NeedsTurn(*member.cluster) &&
         !member.is_skipped && !is_idle)
@@ -98,7 +92,7 @@ std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
   }
   const auto most = static_cast<std::size_t>(std::max(fleet.spec.max_updating, 0));
   for (const Member& member : members) {
-    const bool is_due = WantsTurn(*member.cluster) && !member.cluster->meta.deleted &&
+    const bool is_due = WaitsForTurn(*member.cluster) && !member.cluster->meta.deleted &&
                         !member.is_skipped && !member.waits_for_other_fleet;
     if (turns.size() < most && is_due && !Has(turns, member.name)) turns.push_back(member.name);
   }
@@ -184,7 +178,7 @@ Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& statu
   };
   if (status.waiting > 0) {
     const std::string held = names_if([](const Member& member) {
-      return member.waits_for_other_fleet && WantsTurn(*member.cluster);
+      return member.waits_for_other_fleet && WaitsForTurn(*member.cluster);
     });
     return {false, "UpdatesHeld",
             "clusters waiting for an update: " + std::to_string(status.waiting) +
@@ -242,7 +236,7 @@ FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdClu
     const std::string& version = cluster.status.current_version;
     if (!version.empty()) ++status.versions[version];
     if (IsClusterReady(cluster)) ++status.ready_clusters;
-    if (WantsTurn(cluster) && !member.is_skipped && !Has(status.updating, member.name))
+    if (WaitsForTurn(cluster) && !member.is_skipped && !Has(status.updating, member.name))
       ++status.waiting;
     if (!fleet.spec.namespace_selector) continue;
     namespaces.insert(cluster.meta.namespace_name);

@@ -73,7 +73,7 @@ void AnswerQuotas(const Context& context, const CallPtr& call,
                });
 }
 
-Status ChangeLogLevel(std::string_view text) {
+Status ChangeLogLevel(std::string_view text, const audit::Caller& caller) {
   std::string name = strings::ToLower(text);
   if (name == "warning") name = "warn";  // as etcd 3.4 calls it
   log::Level level{};
@@ -81,14 +81,20 @@ Status ChangeLogLevel(std::string_view text) {
     return Error{Code::kInvalidArgument, "invalid log level; use debug, info, warn or error"};
   }
   log::SetLevel(log::Level::kInfo);  // the change is logged whatever the two levels are
-  log::Info("changed log level", {{"level-name", name}});
+  log::Info("changed log level", {{"level-name", name},
+                                  {"user", caller.user},
+                                  {"certificate", caller.certificate},
+                                  {"remote-addr", caller.address}});
   log::SetLevel(level);
   return {};
 }
 
-void AnswerSetLogLevel(const Context&, const CallPtr& call,
+void AnswerSetLogLevel(const Context& context, const CallPtr& call,
                        const quoratepb::SetLogLevelRequest& request) {
-  const Status changed = ChangeLogLevel(request.level());
+  const Result<auth::Caller> caller = Identify(context, *call);
+  const std::string user = caller.ok() ? caller->user : "";
+  const Status changed =
+      ChangeLogLevel(request.level(), AuditCallerOf(user, call->tls(), call->remote_address()));
   if (!changed.ok()) return call->Fail(changed.error());
   call->Reply({});
 }
@@ -110,12 +116,13 @@ http::HttpResponse PutLogLevel(const State& state, const net::Connection& connec
                                const Result<auth::Caller>& caller, std::string_view body) {
   const Status allowed = caller.ok() ? state.auth_store().CheckRoot(*caller) : caller.error();
   const std::string user = caller.ok() ? caller->user : "";
-  Audit(state, AuditCallerOf(user, connection.tls(), connection.remote_address()),
-        {"/quoratepb.Diagnostics/SetLogLevel", {}, {}, allowed});
+  const std::string address(connection.remote_address());
+  const audit::Caller audited = AuditCallerOf(user, connection.tls(), address);
+  Audit(state, audited, {"/quoratepb.Diagnostics/SetLogLevel", {}, {}, allowed});
   if (!allowed.ok()) return http::HttpResponse::Text(403, allowed.error().message);
   const nlohmann::json json = ParseJson(strings::ToLower(body));
   const bool has_level = json.is_object() && json.contains("level") && json["level"].is_string();
-  const Status changed = ChangeLogLevel(has_level ? json["level"].get<std::string>() : "");
+  const Status changed = ChangeLogLevel(has_level ? json["level"].get<std::string>() : "", audited);
   if (!changed.ok()) return http::HttpResponse::Text(400, changed.error().message);
   return {.status = 204, .headers = {}, .body = ""};
 }

@@ -19,6 +19,7 @@ cat >"$HOST/kubeadm.yaml" <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 localAPIEndpoint: {advertiseAddress: $(ask api/v1/nodes/node1 | jq -r '.status.addresses[0].address')}
+patches: {directory: /etc/kubernetes/patches}
 nodeRegistration: {name: node1, criSocket: "unix:///none.sock"}
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -31,7 +32,7 @@ phase() {
 for certificate in ca server peer healthcheck-client; do phase certs "etcd-$certificate"; done
 # The host's network has the database of this Kubernetes on etcd's ports.
 start_static_pod() {
-  phase etcd local --patches /etc/kubernetes/patches
+  phase etcd local
   sed -E 's/\b(2379|2380|2381)\b/1\1/g' "$HOST/etc/kubernetes/manifests/etcd.yaml" |
     jq --yaml-input --arg host "$HOST" '.metadata = {name: "etcd"} | .spec.nodeName = "node1" | del(.spec.priority)
       | .spec.volumes[].hostPath.path |= $host + .' | kn apply -f - >/dev/null

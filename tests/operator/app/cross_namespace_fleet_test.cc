@@ -120,10 +120,13 @@ TEST_F(CrossNamespaceFleetTest, ABadDefaultStopsAtMostMaxUpdatingClustersAndAGoo
   scene_.Pass(120);
   scene_.StartOperator();
   scene_.Pass(1200);
-  EXPECT_EQ(disrupted_.size(), static_cast<std::size_t>(most));
-  EXPECT_THAT(Message(), HasSubstr("the rollout has stopped at t000/a"));
-  EXPECT_THAT(StatusOf(Tenant(tenants - 1)).dump(),
-              AllOf(HasSubstr("a turn in EtcdFleet quorate-system/all"), Not(HasSubstr("t000"))));
+  ASSERT_EQ(disrupted_.size(), static_cast<std::size_t>(most));
+  const std::string broken = *disrupted_.begin();
+  EXPECT_THAT(Message(), HasSubstr("the rollout has stopped at " + broken + "/a"));
+  int waiting = 0;
+  while (disrupted_.contains(Tenant(waiting))) ++waiting;
+  EXPECT_THAT(StatusOf(Tenant(waiting)).dump(),
+              AllOf(HasSubstr("a turn in EtcdFleet quorate-system/all"), Not(HasSubstr(broken))));
 
   SetDefaults(Json::object());
   ASSERT_TRUE(Reaches("sdd", 0)) << Fleet();
@@ -206,15 +209,43 @@ TEST_F(CrossNamespaceFleetTest, SuchAFleetInATenantsNamespaceIsRefused) {
   EXPECT_THAT(disrupted_, ElementsAre());
 }
 
-TEST_F(CrossNamespaceFleetTest, ClustersThatAreNoLongerSelectedDropTheDefaultsInTurns) {
+TEST_F(CrossNamespaceFleetTest, ClustersThatAreNoLongerSelectedKeepTheDefaults) {
   Start(4, 1);
   SetDefaults(kGoodDefaults);
   ASSERT_TRUE(Reaches(kGoodFlag, 4)) << Fleet();
   Edit(resources::kEtcdFleets, kFleet, "namespaceSelector", {{"matchLabels", {{"stage", "typo"}}}});
-  ASSERT_TRUE(Reaches(kGoodFlag, 0)) << Fleet();
+  scene_.Pass(120);
+  EXPECT_EQ(CountPods(kGoodFlag), 4);
+  EXPECT_THAT(kube::Text(StatusOf("t003"), "/fleet/problem"), HasSubstr("no longer selects"));
+  Put(resources::kEtcdFleets, {kFleet.ns, "empty"}, {{"namespaceSelector", Json::object()}});
+  EXPECT_TRUE(Reaches(kGoodFlag, 0)) << Fleet();
   EXPECT_EQ(most_not_ready_, 1U);
-  EXPECT_TRUE(scene_.Until([&] { return kube::Number(Fleet(), "/clusters") == 0; })) << Fleet();
-  EXPECT_FALSE(StatusOf("t003").contains("fleet"));
+}
+
+TEST_F(CrossNamespaceFleetTest, DeletingTheFleetDoesNotReleaseAStoppedRollout) {
+  Start(4, 1);
+  SetDefaults(kBadDefaults);
+  scene_.Pass(120);
+  scene_.api.Inject({.target_part = "/etcdfleets?", .times = 3});
+  scene_.StartOperator();
+  scene_.Pass(60);
+  scene_.api.Remove(resources::kEtcdFleets, kFleet);
+  scene_.Pass(300);
+  EXPECT_EQ(disrupted_.size(), 1U);
+  Put(resources::kEtcdFleets, kFleet, {{"namespaceSelector", Json::object()}});
+  EXPECT_TRUE(Reaches("sdd", 0)) << Fleet();
+  EXPECT_EQ(disrupted_.size(), 1U);
+}
+
+TEST_F(CrossNamespaceFleetTest, ItTakesOverTheFieldsOfADeletedLocalFleet) {
+  Start(1, 1);
+  Put(resources::kEtcdFleets, {"t000", "own"}, {{"defaults", {{"config", {{"maxTxnOps", 600}}}}}});
+  SetDefaults(kGoodDefaults);
+  ASSERT_TRUE(Reaches("--max-txn-ops=600", 1)) << Fleet();
+  scene_.api.Remove(resources::kEtcdFleets, {"t000", "own"});
+  ASSERT_TRUE(Reaches(kGoodFlag, 1)) << Fleet();
+  EXPECT_EQ(StatusOf("t000")["fleet"]["name"], "quorate-system/all");
+  EXPECT_FALSE(StatusOf("t000")["fleet"].contains("problem"));
 }
 
 TEST_F(CrossNamespaceFleetTest, NoMemberRestartsIfTheFleetOrThePermissionIsLost) {

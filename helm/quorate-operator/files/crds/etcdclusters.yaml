@@ -2583,8 +2583,8 @@ spec:
                     sources:
                       type: array
                       description: >-
-                        Which of the defaults come from which fleet, in the order of precedence. It is set only if a
-                        fleet selects this namespace.
+                        Which of the defaults come from which fleet. It is set only if one of them has a
+                        namespaceSelector.
                       maxItems: 2
                       items:
                         title: FleetSource

@@ -89,6 +89,13 @@ class AuditTest(MembersTest):
         self.run_ctl(ANN, "get", "/private")
         self.assertEqual(self.summary("method", "key")[-1], ("Range", "/private"))
 
+    def test_a_change_of_the_log_level_names_its_caller(self):
+        self.start()
+        self.enable_auth()
+        token = json.loads(http("/v3/auth/authenticate", {"name": "root", "password": SECRET})[1])["token"]
+        http("/config/local/log", {"Level": "error"}, method="PUT", headers={"Authorization": token})
+        self.assertRegex(self.log(), r'"changed log level".*"user":"root".*"remote-addr":"127')
+
     def test_a_flood_of_denials_is_counted(self):
         self.start()
         self.enable_auth()
