@@ -23,7 +23,7 @@ create_sysroot() {
   say "unpacking Debian's libraries for arm64 (once)"
   rm -rf "$tree"
   mkdir -p "$tree"
-  debian_archives | mmdebstrap --quiet --variant=extract --architectures=arm64 --skip=check/qemu \
+  debian_archives | mmdebstrap --quiet --variant=extract --architectures=arm64 --skip=check/qemu --aptopt="$(apt_settings)" \
     --include="libc6-dev,libstdc++-$(g++ -dumpversion)-dev,libcrypt-dev,$libraries" "$(debian_suite)" "$tree" - ||
     die "cannot download Debian's packages for arm64; see above"
   # An absolute link would lead to a file of this machine.

@@ -8,6 +8,9 @@ debian_archives() {
   apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(CODENAME)' | awk '$1 == "Debian" {print "deb", $2, $3, "main"}' | sort -u
 }
 
+# apt_settings: prints how this machine's apt reaches and accepts those archives, in the format of apt.conf.
+apt_settings() { apt-config dump | { grep -E '^Acquire::(https?::|Check-Valid-Until )' || true; }; }
+
 # debian_suite: prints the code name of this machine's Debian, such as trixie.
 debian_suite() { sed -n 's/^VERSION_CODENAME=//p' /etc/os-release; }
 

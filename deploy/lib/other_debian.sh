@@ -12,7 +12,7 @@ install_system() {
     { show_log "$tree.log" 10; die "debootstrap failed; see above"; }
   # A package must not start a service on this machine.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$tree.new/usr/sbin/policy-rc.d"
-  apt-config dump | { grep -E '^Acquire::https?::' || true; } >"$tree.new/etc/apt/apt.conf.d/network"
+  apt_settings >"$tree.new/etc/apt/apt.conf.d/network"
   mv "$tree.new" "$tree"
 }
 

@@ -193,7 +193,7 @@ start_writer() {
   WRITER_REPORT=$LOGS/writer-$1.json
   rm -f "$WRITER_REPORT" "$WRITER_REPORT.live"
   "$QUORATE_BIN/quorate-checker" --endpoint "$(service_url "$1")" --certificates "$(certificates "${2:-$1}")" --report "$WRITER_REPORT" --prefix "writer$RANDOM" \
-    --pause-ms "${WRITER_PAUSE_MS:-12}" 2>"$LOGS/writer-$1.err" &
+    2>"$LOGS/writer-$1.err" &
   WRITER_PID=$!
   wait_for "the writer writes" 20 writer_has 1
 }

@@ -34,7 +34,7 @@ def output(*command):
 
 def own_functions(program, objdump):
     """Returns the instructions of each function that other files can call, by its namespace."""
-    symbols = re.findall(r"^(\w+) [Tt] (quorate(?:::[a-z_0-9]+)*)::[A-Z][\w:~]*\((?!.*(?:lambda|anonymous))", output("nm", "-C", program), re.MULTILINE)
+    symbols = re.findall(r"^(\w+) [Tt] (quorate(?:::[a-z_0-9]+)*)::[A-Z][\w:~\[\]]*\((?!.*(?:lambda|anonymous))", output("nm", "-C", program), re.MULTILINE)
     namespaces = {int(address, 16): namespace for address, namespace in symbols}
     bounds = [f"--start-address={min(namespaces)}", f"--stop-address={max(namespaces) + 4096}"]
     text = output(objdump, "-d", "--no-show-raw-insn", *bounds, program)

@@ -19,7 +19,8 @@ install_bare() {
   rm -rf "$SYSTEMS/$1.new"
   mkdir -p "$SYSTEMS/$1.new"
   debian_archives | awk -v own="$(debian_suite)" -v suite="$1" '$3 == own {$3 = suite; print; exit}' |
-    mmdebstrap --quiet --variant=extract --include='?essential' "$1" "$SYSTEMS/$1.new" - || die "cannot download Debian $1"
+    mmdebstrap --quiet --variant=extract --aptopt="$(apt_settings)" --include='?essential' "$1" "$SYSTEMS/$1.new" - ||
+    die "cannot download Debian $1"
   mv "$SYSTEMS/$1.new" "$SYSTEMS/$1"
 }
 

@@ -4,10 +4,12 @@
 . "$HERE/s3.sh"
 # shellcheck source=../disasters.sh
 . "$HERE/disasters.sh"
+# shellcheck source=../journals.sh
+. "$HERE/journals.sh"
 # shellcheck source=../releases.sh
 . "$HERE/releases.sh"
 COUNT=${QUORATE_E2E_NAMESPACES:-20} NEXT=$(release 1) TENANTS=()
-declare -A WRITERS=()
+WRITERS=()
 tidy_up() {
   kill "${WRITERS[@]}" 2>/dev/null
   K get etcdfleets,etcdclusters,pods -A -o wide >"$LOGS/tenants.txt"
@@ -32,6 +34,11 @@ member_pods_of_tenants() {
 }
 fleet_says() { NS=quorate-system look etcdfleets/production '.status.conditions[0].message' | grep -E "$1"; }
 set_selector() { K -n quorate-system patch etcdfleet production --type=merge -p "{\"spec\": {\"defaults\": {\"scheduling\": $1}}}" >/dev/null; }
+in_tenant() { NS=$1 LOGS=$LOGS/$1 "${@:2}"; }
+write_journal() {
+  exec "$QUORATE_BIN/quorate-checker" --endpoint "$(service_url etcd)" --certificates "$(certificates etcd)" --threads 1 \
+    --pause-ms 200 --prefix journal/etcd --journal "$LOGS/etcd.journal" --report "$LOGS/etcd.json" 2>"$LOGS/writer.txt"
+}
 
 start_minio
 load_release "$NEXT"
@@ -45,8 +52,8 @@ wait_for "$COUNT clusters are Ready" 600 all_clusters "$READY"
 wait_for "each has a backup" 600 all_clusters .status.backup.lastSuccessfulName
 for tenant in "${TENANTS[@]}"; do
   mkdir "$LOGS/$tenant"
-  NS=$tenant LOGS=$LOGS/$tenant WRITER_PAUSE_MS=500 start_writer etcd >/dev/null
-  WRITERS[$tenant]=$WRITER_PID
+  in_tenant "$tenant" write_journal &
+  WRITERS+=($!)
 done
 
 tell "--- upgrade and rollback"
@@ -64,12 +71,12 @@ holder=$(lease_holder)
 K -n quorate-system delete pod "$(operator_pod)" >/dev/null
 wait_for "another operator leads" 60 operator_leads "$holder"
 wait_for "the fleet names a broken cluster" 400 fleet_says "the rollout has stopped at $NS-"
+sleep 35  # until the new operator has polled every cluster
 expect_equal "members that were stopped" 2 "$(comm -23 <(echo "$before") <(member_pods_of_tenants) | wc -l)"
 set_selector null
 wait_for "the fleet is Ready" 120 fleet_says "all clusters are Ready"
 expect_equal "members that were stopped" 2 "$(comm -23 <(echo "$before") <(member_pods_of_tenants) | wc -l)"
 
-for tenant in "${TENANTS[@]}"; do
-  WRITER_PID=${WRITERS[$tenant]} WRITER_REPORT=$LOGS/$tenant/writer-etcd.json LOGS=$LOGS/$tenant stop_writer
-done
-WRITER_PID=""
+kill "${WRITERS[@]}"
+wait "${WRITERS[@]}" || true  # reads fail while a cluster's only member restarts
+for tenant in "${TENANTS[@]}"; do in_tenant "$tenant" expect_served ectl etcd; done

@@ -68,6 +68,7 @@ class CrossNamespaceFleetTest : public testing::Test {
       const std::set<std::string> now = NotReady();
       most_not_ready_ = std::max(most_not_ready_, now.size());
       disrupted_.insert(now.begin(), now.end());
+      has_stopped_ |= Message().find("has stopped") != std::string::npos;
     };
   }
 
@@ -110,6 +111,7 @@ class CrossNamespaceFleetTest : public testing::Test {
   Scene scene_;
   std::size_t most_not_ready_ = 0;
   std::set<std::string> disrupted_;
+  bool has_stopped_ = false;  // by the fleet's message
 };
 
 TEST_F(CrossNamespaceFleetTest, ABadDefaultStopsAtMostMaxUpdatingClustersAndAGoodOneReachesAll) {
@@ -133,11 +135,13 @@ TEST_F(CrossNamespaceFleetTest, ABadDefaultStopsAtMostMaxUpdatingClustersAndAGoo
   EXPECT_THAT(NotReady(), ElementsAre());
   EXPECT_EQ(disrupted_.size(), static_cast<std::size_t>(most));
 
+  has_stopped_ = false;
   SetDefaults(kGoodDefaults);
   scene_.Pass(20);
   scene_.StartOperator();
   ASSERT_TRUE(Reaches(kGoodFlag, tenants)) << Fleet();
   EXPECT_EQ(most_not_ready_, static_cast<std::size_t>(most));
+  EXPECT_FALSE(has_stopped_);
   EXPECT_FALSE(disrupted_.contains("other"));
   EXPECT_EQ(Fleet()["namespaces"], tenants);
   EXPECT_EQ(Fleet()["inherited"], Json({{"config.maxTxnOps", tenants}}));

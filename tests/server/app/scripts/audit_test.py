@@ -92,7 +92,7 @@ class AuditTest(MembersTest):
     def test_a_change_of_the_log_level_names_its_caller(self):
         self.start()
         self.enable_auth()
-        token = json.loads(http("/v3/auth/authenticate", {"name": "root", "password": SECRET})[1])["token"]
+        token = json.loads(http("/v3/auth/authenticate", {"name": "root", "password": "root"})[1])["token"]
         http("/config/local/log", {"Level": "error"}, method="PUT", headers={"Authorization": token})
         self.assertRegex(self.log(), r'"changed log level".*"user":"root".*"remote-addr":"127')
 
