@@ -105,7 +105,17 @@ std::string ReverseName(const std::string& address) {
   return name + "ip6.arpa.";
 }
 
-std::vector<SrvRecord> RecordsOf(const std::vector<unsigned char>& answer) {
+Result<std::vector<SrvRecord>> AskForSrv(const std::string& name,
+                                         const std::vector<NameServer>& servers) {
+  ResolverState resolver(servers);
+  std::vector<SrvRecord> records = ParseSrvRecords(TRY(resolver.Ask(name, ns_t_srv)));
+  if (records.empty()) return Error{Code::kNotFound, "lookup " + name + ": no such host"};
+  return records;
+}
+
+}  // namespace
+
+std::vector<SrvRecord> ParseSrvRecords(const std::vector<unsigned char>& answer) {
   std::vector<SrvRecord> records;
   for (const auto& [data, host] : HostRecordsOf(answer, ns_t_srv, kNumbersBytes)) {
     records.push_back({.host = host + ".",
@@ -119,16 +129,6 @@ std::vector<SrvRecord> RecordsOf(const std::vector<unsigned char>& answer) {
   });
   return records;
 }
-
-Result<std::vector<SrvRecord>> AskForSrv(const std::string& name,
-                                         const std::vector<NameServer>& servers) {
-  ResolverState resolver(servers);
-  std::vector<SrvRecord> records = RecordsOf(TRY(resolver.Ask(name, ns_t_srv)));
-  if (records.empty()) return Error{Code::kNotFound, "lookup " + name + ": no such host"};
-  return records;
-}
-
-}  // namespace
 
 SrvAnswer LookUpSrv(const std::string& name, const std::vector<NameServer>& servers) {
   CHECK(servers.size() <= MAXNS);

@@ -33,6 +33,10 @@ struct NameServer {
   std::uint16_t port = 53;
 };
 
+// The SRV records of a DNS message, in the order in which they should be used. Skips malformed
+// ones.
+std::vector<SrvRecord> ParseSrvRecords(const std::vector<unsigned char>& answer);
+
 using SrvAnswer = std::future<Result<std::vector<SrvRecord>>>;
 
 // Returns the records in the order in which they should be used. If `servers` is not empty, only

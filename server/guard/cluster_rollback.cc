@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
-#include "foundation/base/json_nesting.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/log.h"
 #include "foundation/base/strings.h"
+#include "server/guard/peer_json.h"
 
 namespace quorate::server::guard {
 namespace {
@@ -18,17 +18,11 @@ namespace {
 constexpr std::chrono::seconds kRollbackAnswerTimeout{2};
 constexpr std::chrono::milliseconds kRollbackPollInterval{200};
 
-std::optional<RollbackState> ParseRollbackState(const Result<std::string>& answer) {
+std::optional<RollbackState> RollbackStateIn(const Result<std::string>& answer) {
   if (!answer.ok() && answer.error().code == Code::kNotFound) return RollbackState{};  // etcd
-  if (!answer.ok() || !CheckNesting(*answer).ok()) return std::nullopt;
-  nlohmann::json json = ParseJson(*answer);
-  if (!json.is_object() || !json["label"].is_string() || !json["pending"].is_boolean() ||
-      !json["term"].is_number_unsigned() || !json["last"].is_number_unsigned()) {
-    return std::nullopt;
-  }
-  return RollbackState{json["label"].get<std::string>(), json["pending"].get<bool>(),
-                       Term{json["term"].get<std::uint64_t>()},
-                       LogIndex{json["last"].get<std::uint64_t>()}};
+  if (!answer.ok()) return std::nullopt;
+  const auto state = ParseRollbackState(*answer);
+  return state.ok() ? std::optional(*state) : std::nullopt;
 }
 
 }  // namespace
@@ -63,7 +57,7 @@ bool AwaitRollbackTurn(MemberId self, const RollbackState& own,
   do {
     std::map<MemberId, RollbackState> states{{self, own}};
     for (const auto& [id, answer] : AskAll("{}", others, kRollbackAnswerTimeout, ask)) {
-      const auto state = ParseRollbackState(answer);
+      const auto state = RollbackStateIn(answer);
       if (state && (own.restored_copies || state->label == own.label)) states[id] = *state;
     }
     if (states.size() <= voters / 2) majority_since = clock.Now();

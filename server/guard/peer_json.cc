@@ -104,4 +104,15 @@ Result<DivergenceVerdict> ParseDivergenceVerdict(std::string_view json) {
   return accusation;
 }
 
+Result<RollbackState> ParseRollbackState(std::string_view json) {
+  Message object = TRY(ParseMessage(json));
+  if (!object["label"].is_string() || !object["pending"].is_boolean() ||
+      !object["term"].is_number_unsigned() || !object["last"].is_number_unsigned()) {
+    return Malformed();
+  }
+  return RollbackState{object["label"].get<std::string>(), object["pending"].get<bool>(),
+                       Term{object["term"].get<std::uint64_t>()},
+                       LogIndex{object["last"].get<std::uint64_t>()}};
+}
+
 }  // namespace quorate::server::guard

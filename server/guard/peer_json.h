@@ -53,4 +53,7 @@ struct DivergenceVerdict {
 };
 Result<DivergenceVerdict> ParseDivergenceVerdict(std::string_view json);
 
+// The label, `pending` and the end of the log. All four fields are required.
+Result<RollbackState> ParseRollbackState(std::string_view json);
+
 }  // namespace quorate::server::guard

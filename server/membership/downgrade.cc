@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "foundation/base/json_field.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::server::membership {
@@ -19,6 +20,13 @@ bool IsSuffix(std::string_view text) {
 }
 
 }  // namespace
+
+std::optional<MemberVersion> ParseMemberVersion(std::string_view json) {
+  const nlohmann::json answer = ParseJson(json);
+  const auto version = ParseVersion(StringField(answer, "etcdserver"));
+  if (!version) return std::nullopt;
+  return MemberVersion{.server = *version, .is_quorate = answer.contains("quorate")};
+}
 
 std::optional<Version> ParseDowngradeTarget(std::string_view text) {
   if (!IsSuffix(text.substr(std::min(text.find_first_of("-+"), text.size())))) return std::nullopt;

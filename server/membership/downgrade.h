@@ -27,6 +27,7 @@ struct MemberVersion {
   Version server;           // the etcd release that it runs, or behaves like
   bool is_quorate = false;  // it also reported a Quorate version
 };
+std::optional<MemberVersion> ParseMemberVersion(std::string_view json);
 
 // The target that a user asks for: "3.5", or "3.5.2", whose patch is dropped. nullopt: no version.
 std::optional<Version> ParseDowngradeTarget(std::string_view text);

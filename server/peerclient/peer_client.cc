@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <deque>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <utility>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
-#include "foundation/base/json_text.h"
 #include "foundation/base/mutex.h"
 #include "foundation/net/endpoint.h"
 #include "server/listeners/fitness_route.h"
@@ -66,14 +64,9 @@ Result<membership::MemberVersion> ParseVersionAnswer(const http::HttpResponse& a
   if (answer.status != 200) {
     return Error{Code::kUnavailable, "HTTP " + std::to_string(answer.status)};
   }
-  const auto json = ParseJson(answer.body);
-  if (!json.is_object()) return Error{Code::kUnavailable, "the response is not a version"};
-  const auto field = json.find("etcdserver");
-  const bool is_text = field != json.end() && field->is_string();
-  const auto version =
-      is_text ? membership::ParseVersion(field->get_ref<const std::string&>()) : std::nullopt;
+  const auto version = membership::ParseMemberVersion(answer.body);
   if (!version) return Error{Code::kUnavailable, "the response has no version"};
-  return membership::MemberVersion{.server = *version, .is_quorate = json.contains("quorate")};
+  return *version;
 }
 
 Error ToError(const http::HttpResponse& answer) {
