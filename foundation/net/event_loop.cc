@@ -230,7 +230,8 @@ void EventLoop::Impl::Wait(bool sleep) {
   EndWaiting();
   for (const epoll_event& event :
        std::span(events).first(static_cast<std::size_t>(std::max(count, 0)))) {
-    const auto found = watchers.find(event.data.u64);
+    const std::uint64_t number = event.data.u64;  // a copy, because the structure is packed
+    const auto found = watchers.find(number);
     // A wake-up, or a socket that an earlier handler of this turn has closed.
     if (found == watchers.end()) continue;
     Readiness ready;
