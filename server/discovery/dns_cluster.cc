@@ -59,7 +59,7 @@ class DnsSearch {
   // Finds this member's own records. The strings are compared first, because a new host may have no
   // address in DNS yet.
   void Recognise() {
-    const auto is_same = [this](const net::Endpoint& found, const net::Endpoint& own) {
+    const auto is_same = [](const net::Endpoint& found, const net::Endpoint& own) {
       return found.port == own.port && strings::ToLower(found.host) == strings::ToLower(own.host);
     };
     const auto has_same_address = [this](const net::Endpoint& found, const net::Endpoint& own) {
