@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/revision_range.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/write_once.h"
 #include "foundation/base/bytes.h"
@@ -50,7 +51,7 @@ std::optional<Heartbeat> ParseHeartbeat(std::string_view text) {
   if (!json.is_object()) return std::nullopt;
   const auto number = [&](const char* name) -> std::optional<std::int64_t> {
     const auto found = json.find(name);
-    if (found == json.end() || !found->is_number_integer()) return std::nullopt;
+    if (found == json.end() || !backup_contract::HoldsRevision(*found)) return std::nullopt;
     return found->get<std::int64_t>();
   };
   const auto time = [&](const char* name) -> std::optional<snapshot::ArchiveTime> {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "backup/contract/failure.h"
+#include "backup/contract/revision_range.h"
 #include "foundation/base/check.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/fields.h"
@@ -42,6 +43,10 @@ std::uint64_t Milliseconds(snapshot::ArchiveTime time) {
 
 snapshot::ArchiveTime TimeOf(const fields::Reader& reader) {
   return snapshot::ArchiveTime(std::chrono::milliseconds(reader.signed_number()));
+}
+
+bool IsStoredTime(snapshot::ArchiveTime time) {
+  return time >= snapshot::ArchiveTime() && time <= snapshot::kArchiveTimeMax;
 }
 
 Error BadSegment(const std::string& why) {
@@ -163,11 +168,15 @@ Status Segment::Check() {
     if (reader.field() == kLeaseTtl) leases_[lease] = reader.signed_number();
   }
   if (reader.malformed()) return BadSegment("its fields cannot be read");
+  if (!backup_contract::IsRevision(head_.first) || !backup_contract::IsRevision(head_.late) ||
+      !IsStoredTime(head_.from) || !IsStoredTime(head_.until)) {
+    return BadSegment("a revision or a time is out of range");
+  }
   if (!head_.previous.empty() && !previous_is_complete) head_.previous.MarkIncomplete();
   snapshot::ArchiveTime before = head_.from;
   std::int64_t reached = head_.first - 1;
   TRY(ForEach([&](const RevisionChanges& changes) -> Status {
-    if (changes.changes.empty() || changes.at < before) {
+    if (changes.changes.empty() || changes.at < before || !IsStoredTime(changes.at)) {
       return BadSegment("revision " + std::to_string(changes.revision) +
                         " has no changes or an invalid time");
     }

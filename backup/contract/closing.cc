@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/revision_range.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::backup_contract {
@@ -26,7 +27,7 @@ Result<Closing> ParseClosing(std::string_view json) {
   try {
     parsed.at(kClusterIdField).get_to(closing.cluster_id);
     parsed.at(kTimelineField).get_to(closing.timeline);
-    parsed.at(kRevisionField).get_to(closing.revision);
+    if (HoldsRevision(parsed.at(kRevisionField))) parsed[kRevisionField].get_to(closing.revision);
     parsed.at("time").get_to(closing.time);
     closing.handover = parsed.value("handover", "");
     closing.backup = parsed.value("backup", "");
@@ -48,6 +49,8 @@ std::string FormatHandoverState(const HandoverState& state) {
 Result<HandoverState> ParseHandoverState(std::string_view report) {
   try {
     const nlohmann::json json = ParseJson(report);
+    if (!HoldsRevision(json.at("revision")))
+      return Error{Code::kInvalidArgument, "invalid report: its revision is out of range"};
     auto state = json.get<HandoverState>();
     if (json.contains("probes")) json["probes"].get_to(state.probes.emplace());
     return state;

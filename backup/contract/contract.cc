@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "backup/contract/revision_range.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::backup_contract {
@@ -47,6 +48,7 @@ Result<Timeline> TimelineFromJson(const nlohmann::json& json) {
     const auto found = json.find(name);
     if (found == json.end()) continue;
     if (!found->is_number_integer()) return BadTimeline(std::string(name) + " is not an integer");
+    if (!HoldsRevision(*found)) return BadTimeline(std::string(name) + " is out of range");
     timeline.*member = found->get<std::int64_t>();
   }
   if (!IsTimelineId(timeline.id)) return BadTimeline("id must be 1 to 63 of a-z, 0-9 and \"-\"");

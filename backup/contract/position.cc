@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/revision_range.h"
 #include "foundation/base/strings.h"
 
 namespace quorate::backup_contract {
@@ -128,7 +129,7 @@ std::optional<std::int64_t> ParseRevision(const std::string& text) {
   std::int64_t revision = 0;
   const char* const end = text.data() + text.size();
   const auto parsed = std::from_chars(text.data(), end, revision);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
+  if (parsed.ec != std::errc() || parsed.ptr != end || !IsRevision(revision)) return std::nullopt;
   return revision;
 }
 
@@ -197,7 +198,8 @@ std::int64_t CountMissing(const Position& copy, const Position& other) {
   for (const Span& span : other.spans) {
     const auto has =
         std::max(LastOn(copy.spans, span.timeline), LastOn(copy.replaced, span.timeline));
-    count += std::max<std::int64_t>(0, span.last - std::max(span.start, has.value_or(0)));
+    const std::int64_t missing = span.last - std::max(span.start, has.value_or(0));
+    count += std::clamp<std::int64_t>(missing, 0, kAnyRevision - count);
     if (has) break;
   }
   return count;

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "backup/contract/contract.h"
+#include "backup/contract/revision_range.h"
 #include "foundation/base/json_text.h"
 
 namespace quorate::backup_contract {
@@ -38,6 +39,13 @@ std::vector<Copy> CopiesFromJson(const nlohmann::json& list) {
   return copies;
 }
 
+bool HasValidRevisions(const nlohmann::json& report) {
+  for (const nlohmann::json& point : report.at("points")) {
+    if (!HoldsRevision(point.at("revision"))) return false;
+  }
+  return HoldsRevision(report.at("newestRevision"));
+}
+
 }  // namespace
 
 std::string FormatResolution(const Resolution& resolution) {
@@ -71,6 +79,8 @@ std::string FormatResolution(const Resolution& resolution) {
 Result<Resolution> ParseResolution(std::string_view report) {
   const nlohmann::json json = ParseJson(report);
   try {
+    if (!HasValidRevisions(json))
+      return Error{Code::kInvalidArgument, "invalid report: a revision is out of range"};
     Resolution resolution;
     json.at("points").get_to(resolution.points);
     for (std::size_t i = 0; i < resolution.points.size(); ++i) {

@@ -13,6 +13,10 @@ namespace quorate::backup::snapshot {
 
 using ArchiveTime = std::chrono::sys_time<std::chrono::milliseconds>;
 
+// No time that is read from a store is later, so each fits into the system clock's nanoseconds.
+inline constexpr ArchiveTime kArchiveTimeMax =
+    std::chrono::sys_days(std::chrono::year(2200) / 1 / 1);
+
 // "2026-12-24T02:24:35.120Z"; without the decimals if they are zero.
 std::string ToText(ArchiveTime time);
 // Errors: kInvalidArgument, with an example.

@@ -5,6 +5,7 @@
 
 #include "backup/codec/hex_text.h"
 #include "backup/contract/failure.h"
+#include "backup/contract/revision_range.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/json_text.h"
 
@@ -240,6 +241,10 @@ Result<Manifest> ParseManifest(std::string_view text) {
       return NotAManifest("it does not say \"format\": \"" + std::string(kFormat) + "\"");
     }
     Manifest manifest = FromJson(json);
+    if (!backup_contract::IsRevision(manifest.revision) ||
+        !backup_contract::IsRevision(manifest.last())) {
+      return NotAManifest("its revision is out of range");
+    }
     if (format == kEncryptedFormat && !manifest.encrypted()) {
       return NotAManifest("it does not say which key the backup needs");
     }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "backup/contract/revision_range.h"
+
 namespace quorate::backup::snapshot {
 namespace {
 
@@ -25,7 +27,7 @@ std::string TimeText(ArchiveTime time) {
 }
 
 ArchiveTime TimeOfNumber(std::int64_t milliseconds) {
-  return ArchiveTime(std::chrono::milliseconds(milliseconds));
+  return std::min(ArchiveTime(std::chrono::milliseconds(milliseconds)), kArchiveTimeMax);
 }
 
 std::optional<std::vector<std::int64_t>> ReadNumbers(std::string_view text, std::size_t count) {
@@ -38,7 +40,7 @@ std::optional<std::vector<std::int64_t>> ReadNumbers(std::string_view text, std:
       ++at;
     }
     const auto parsed = std::from_chars(at, end, numbers[i]);
-    if (parsed.ec != std::errc() || numbers[i] < 0) return std::nullopt;
+    if (parsed.ec != std::errc() || !backup_contract::IsRevision(numbers[i])) return std::nullopt;
     at = parsed.ptr;
   }
   if (at != end) return std::nullopt;

@@ -15,11 +15,12 @@
 
 namespace quorate::backup::snapshot {
 
-std::string RevisionText(std::int64_t revision);  // 19 digits
-std::string TimeText(ArchiveTime time);           // milliseconds since 1970, 13 digits
-ArchiveTime TimeOfNumber(std::int64_t milliseconds);
+std::string RevisionText(std::int64_t revision);      // 19 digits
+std::string TimeText(ArchiveTime time);               // milliseconds since 1970, 13 digits
+ArchiveTime TimeOfNumber(std::int64_t milliseconds);  // at most kArchiveTimeMax
 
-// "12-0034" -> {12, 34}; nullopt: the text is not exactly `count` numbers between dashes.
+// "12-0034" -> {12, 34}; nullopt: the text is not exactly `count` numbers between dashes, or
+// one of them is beyond the range of revisions.
 std::optional<std::vector<std::int64_t>> ReadNumbers(std::string_view text, std::size_t count);
 
 // "a/b/c" -> "c"
