@@ -57,6 +57,16 @@ std::vector<char*> Pointers(std::vector<std::string>& texts) {
   _exit(127);
 }
 
+// vfork returns twice, so no variable of this function may be needed after it in the parent.
+[[gnu::noinline]] pid_t Spawn(char* const* command, char* const* environment, int in, int out,
+                              int err) {
+  // Unlike fork, this copies no page tables: a third of what a short command costs a large test.
+  const pid_t pid = vfork();  // NOLINT(bugprone-unsafe-functions,*vfork)
+  if (pid < 0) Fail("vfork");
+  if (pid == 0) Execute(command, environment, in, out, err);
+  return pid;
+}
+
 pid_t Start(std::vector<std::string> command, const std::map<std::string, std::string>& added,
             const std::string& in_path, const std::string& out_path, const std::string& err_path) {
   auto environment = Environment(added);
@@ -67,10 +77,7 @@ pid_t Start(std::vector<std::string> command, const std::map<std::string, std::s
   const int out = open(out_path.c_str(), kWrite, 0600);
   const int err = err_path == out_path ? out : open(err_path.c_str(), kWrite, 0600);
   if (in < 0 || out < 0 || err < 0) Fail("open for " + command[0]);
-  // Unlike fork, this copies no page tables: a third of what a short command costs a large test.
-  const pid_t pid = vfork();  // NOLINT(bugprone-unsafe-functions,*vfork)
-  if (pid < 0) Fail("vfork");
-  if (pid == 0) Execute(command_pointers.data(), environment_pointers.data(), in, out, err);
+  const pid_t pid = Spawn(command_pointers.data(), environment_pointers.data(), in, out, err);
   close(in);
   close(out);
   if (err != out) close(err);
