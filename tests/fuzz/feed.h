@@ -12,6 +12,8 @@
 #include <string>
 #include <string_view>
 
+#include "foundation/base/result.h"
+
 namespace quorate::fuzz {
 
 class Feed {
@@ -70,5 +72,12 @@ class Feed {
  private:
   std::string_view rest_;
 };
+
+// Passes the bytes to `write` in pieces of this size, until it fails. REQUIRES: piece_bytes > 0.
+template <typename Write>
+Status WriteInPieces(std::string_view bytes, std::size_t piece_bytes, const Write& write) {
+  for (Feed feed(bytes); !feed.empty();) TRY(write(feed.Take(piece_bytes)));
+  return {};
+}
 
 }  // namespace quorate::fuzz

@@ -1,6 +1,7 @@
 // Texts about members: --initial-cluster, URL lists, versions, and the JSON that members, snapshots
 // and configuration changes carry.
 #include "foundation/base/check.h"
+#include "server/membership/downgrade.h"
 #include "server/membership/initial_cluster.h"
 #include "server/membership/member.h"
 #include "server/membership/v2_store.h"
@@ -23,6 +24,10 @@ void InitialCluster(const std::string& text) {
 
 void Json(std::string_view text) {
   (void)ParseV2Store(text);
+  (void)ParseMemberVersion(text);
+  if (const auto target = ParseDowngradeRow(text)) {
+    CHECK(ParseDowngradeRow(DowngradeRow(target)) == target);
+  }
   if (const auto member = ParseMember(text); member.ok()) {
     const auto again = ParseMember(ToJson(*member));
     CHECK(again.ok() && *again == *member);
@@ -60,6 +65,7 @@ FUZZ_TARGET(membership) {
       (void)ParseUrls(bytes);
       return;
     case 2: {
+      (void)ParseDowngradeTarget(bytes);
       const auto version = ParseVersion(bytes);
       if (version) CHECK(ParseVersion(version->ToString()) == version);
       return;

@@ -3,6 +3,7 @@
 #include "server/guard/peer_json.h"
 
 #include "foundation/base/check.h"
+#include "server/listeners/fitness_route.h"
 #include "tests/fuzz/feed.h"
 #include "tests/fuzz/target.h"
 #include "tests/sim/disk.h"
@@ -44,6 +45,7 @@ FUZZ_TARGET(peer_json) {
   switch (choice) {
     case 0:
       (void)ParseHashKvRequest(text);
+      (void)AsksForStoredRows(text);
       return;
     case 1:
       (void)ParseHashKvAnswer(text);
@@ -53,6 +55,8 @@ FUZZ_TARGET(peer_json) {
       return;
     case 3:
       (void)ParseStateAnswer(text);
+      (void)ParseRollbackState(text);
+      (void)listeners::ToPeerAnswer(http::HttpResponse{200, {}, text});
       return;
     case 4:
       (void)ParseDivergenceVerdict(text);

@@ -2,29 +2,23 @@
 // are well formed often enough to get behind the first check.
 #include "foundation/base/check.h"
 #include "server/rpc/server.h"
+#include "tests/fuzz/http2.h"
 #include "tests/fuzz/pipe.h"
 #include "tests/fuzz/target.h"
 
 namespace quorate::server::rpc {
 namespace {
 
-constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-constexpr std::uint8_t kData = 0;
-constexpr std::uint8_t kHeaders = 1;
-constexpr std::uint8_t kSettings = 4;
+using fuzz::http2::Frame;
+using fuzz::http2::GrpcMessage;
+using fuzz::http2::kData;
+using fuzz::http2::kHeaders;
+using fuzz::http2::kPreface;
+using fuzz::http2::kSettings;
+
 constexpr std::string_view kPaths[] = {
     "/test.Echo/Unary", "/test.Echo/Upper", "/test.Echo/Fail", "/test.Echo/Drop",
     "/test.Echo/None",  "/health",          "/v3/kv/range",    "/"};
-
-std::string Frame(std::uint8_t type, std::uint8_t flags, std::uint64_t stream,
-                  std::string_view payload) {
-  std::string frame;
-  for (int shift = 16; shift >= 0; shift -= 8) frame += static_cast<char>(payload.size() >> shift);
-  frame += static_cast<char>(type);
-  frame += static_cast<char>(flags);
-  for (int shift = 24; shift >= 0; shift -= 8) frame += static_cast<char>(stream >> shift);
-  return frame.append(payload);
-}
 
 // HPACK literals: method, scheme, path, authority, content-type, and what the feed adds.
 std::string HeaderBlock(fuzz::Feed& feed) {
@@ -43,14 +37,6 @@ std::string HeaderBlock(fuzz::Feed& feed) {
   return block.append(feed.Text());
 }
 
-// A gRPC message whose prefix fits.
-std::string Message(fuzz::Feed& feed) {
-  const std::string_view bytes = feed.Text();
-  std::string message(1, '\0');
-  for (int shift = 24; shift >= 0; shift -= 8) message += static_cast<char>(bytes.size() >> shift);
-  return message.append(bytes);
-}
-
 std::string Frames(fuzz::Feed& feed) {
   std::string bytes(kPreface);
   bytes += Frame(kSettings, 0, 0, {});
@@ -65,7 +51,7 @@ std::string Frames(fuzz::Feed& feed) {
         next_stream += 2;
         break;
       case 1:
-        bytes += Frame(kData, end_stream, recent, Message(feed));
+        bytes += Frame(kData, end_stream, recent, GrpcMessage(feed.Text()));
         break;
       case 2:
         bytes += Frame(kData, end_stream, recent, feed.Text());
