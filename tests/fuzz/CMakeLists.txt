@@ -77,6 +77,7 @@ quorate_fuzz(snapshot_files USES snapshot sim)
 quorate_fuzz(store_rows USES apply sim)
 quorate_fuzz(wal_read USES wal sim)
 quorate_fuzz(wal_repair USES wal sim)
+quorate_fuzz(websocket USES http)
 
 if(NOT QUORATE_SANITIZE MATCHES fuzzer)
   quorate_test(fuzz_replay SOURCES replay_test.cc target.cc USES base LINKS ${replay_objects} LABELS unit extended)
