@@ -49,6 +49,7 @@ quorate_fuzz(ctl_text USES base proto
   ALSO ctl_cli ctl_output etcdclient ctl_etcd_commands)
 quorate_fuzz(etcd2_keys USES base proto SOURCES server/etcd2/form.cc server/etcd2/key_path.cc ALSO etcd2)
 quorate_fuzz(gateway_json USES gateway proto)
+quorate_fuzz(gateway_session USES gateway rpc proto fuzz_session)
 quorate_fuzz(http_client USES http)
 quorate_fuzz(http_server USES net fuzz_session http)
 quorate_fuzz(key_index USES mvcc)
