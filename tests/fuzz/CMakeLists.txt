@@ -75,6 +75,7 @@ quorate_fuzz(rpc_session USES rpc fuzz_session)
 quorate_fuzz(s3_text USES base io LINKS vendor::pugixml
   SOURCES backup/objectstore/aws_settings.cc backup/objectstore/s3_text.cc backup/objectstore/xml_element.cc ALSO backup_objectstore)
 quorate_fuzz(schedules USES operator_backup_plan)
+quorate_fuzz(small_texts USES base rpc)
 quorate_fuzz(snapshot_files USES snapshot sim)
 quorate_fuzz(store_rows USES apply sim)
 quorate_fuzz(wal_read USES wal sim)
