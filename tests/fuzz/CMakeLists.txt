@@ -70,6 +70,7 @@ quorate_fuzz(peer_json USES base io http sim LINKS vendor::json
 quorate_fuzz(pem USES net LINKS vendor::openssl)
 quorate_fuzz(raft_codec USES wire)
 quorate_fuzz(raft_step USES raft)
+quorate_fuzz(request_reports USES audit load proto)
 quorate_fuzz(requests USES apply)
 quorate_fuzz(rpc_session USES rpc fuzz_session)
 quorate_fuzz(s3_text USES base io LINKS vendor::pugixml
