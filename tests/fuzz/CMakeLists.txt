@@ -79,6 +79,7 @@ quorate_fuzz(s3_text USES base io LINKS vendor::pugixml
 quorate_fuzz(schedules USES operator_backup_plan)
 quorate_fuzz(small_texts USES base rpc)
 quorate_fuzz(snapshot_files USES snapshot sim)
+quorate_fuzz(snapshot_stream USES snapshot bolt sim)
 quorate_fuzz(store_rows USES apply sim)
 quorate_fuzz(wal_read USES wal sim)
 quorate_fuzz(wal_repair USES wal sim)
