@@ -49,6 +49,7 @@ quorate_fuzz(config USES config)
 quorate_fuzz(ctl_text USES base proto
   SOURCES ctl/cli/numbers.cc ctl/etcd_commands/txn_text.cc ctl/output/text.cc foundation/etcdclient/endpoint.cc
   ALSO ctl_cli ctl_output etcdclient ctl_etcd_commands)
+quorate_fuzz(discovery_answers USES discovery io membership fuzz_scripted_server)
 quorate_fuzz(etcd2_keys USES base proto SOURCES server/etcd2/form.cc server/etcd2/key_path.cc ALSO etcd2)
 quorate_fuzz(gateway_json USES gateway proto)
 quorate_fuzz(gateway_session USES gateway rpc proto fuzz_session)
