@@ -63,6 +63,9 @@ quorate_fuzz(kube_facts USES base io proto operator_api operator_plan LINKS vend
   SOURCES operator/kube/object.cc operator/kube/resource.cc operator/cluster/observe/facts.cc
     operator/cluster/observe/server_facts.cc)
 quorate_fuzz(manifests USES operator_api LINKS vendor::json)
+quorate_fuzz(member_pages USES base proto operator_api LINKS vendor::json
+  SOURCES operator/app/etcd_metrics.cc operator/app/status_page.cc operator/kube/object.cc operator/kube/resource.cc
+  ALSO operator_app)
 quorate_fuzz(membership USES membership)
 quorate_fuzz(operator_options USES base operator_config)
 quorate_fuzz(peer_frames USES peer wire)
