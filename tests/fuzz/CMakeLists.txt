@@ -39,6 +39,8 @@ target_link_libraries(quorate_fuzz_scripted_server PUBLIC quorate::base PRIVATE 
 add_library(quorate::fuzz_scripted_server ALIAS quorate_fuzz_scripted_server)
 
 quorate_fuzz(apply USES apply wire sim)
+quorate_fuzz(archive_segment USES base backup_codec backup_contract
+  SOURCES backup/archive/archive_segment.cc backup/archive/revision_digest.cc ALSO backup_archive)
 quorate_fuzz(auth USES auth sim)
 quorate_fuzz(backup_manifest USES base io backup_contract LINKS vendor::json vendor::openssl vendor::zstd
   SOURCES backup/snapshot/manifest.cc backup/codec/seal.cc backup/codec/zstd_stream.cc ALSO backup_snapshot)
