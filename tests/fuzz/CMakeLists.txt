@@ -44,6 +44,7 @@ quorate_fuzz(archive_segment USES base backup_codec backup_contract
 quorate_fuzz(auth USES auth sim)
 quorate_fuzz(backup_manifest USES base io backup_contract LINKS vendor::json vendor::openssl vendor::zstd
   SOURCES backup/snapshot/manifest.cc backup/codec/seal.cc backup/codec/zstd_stream.cc ALSO backup_snapshot)
+quorate_fuzz(backup_records USES backup_contract)
 quorate_fuzz(bolt USES snapshot bolt storage sim)
 quorate_fuzz(certificates USES tls LINKS vendor::openssl)
 quorate_fuzz(compression USES backup_codec rpc)
