@@ -46,6 +46,17 @@ quorate_fuzz(backup_manifest USES base io backup_contract LINKS vendor::json ven
   SOURCES backup/snapshot/manifest.cc backup/codec/seal.cc backup/codec/zstd_stream.cc ALSO backup_snapshot)
 quorate_fuzz(backup_records USES backup_contract)
 quorate_fuzz(bolt USES snapshot bolt storage sim)
+quorate_fuzz(bucket_contents USES base io backup_codec backup_contract backup_objectstore backup_retention LINKS vendor::json
+  SOURCES backup/archive/archive_catalog.cc backup/archive/archive_object.cc backup/archive/archive_segment.cc
+    backup/archive/cluster_manifests.cc backup/archive/copy_order.cc backup/archive/lineage.cc backup/archive/origins.cc
+    backup/archive/resolver.cc backup/archive/restore_plan.cc backup/archive/revision_digest.cc backup/archive/segment_keys.cc
+    backup/archive/store_contents.cc backup/archive/store_positions.cc backup/archive/traces.cc
+    backup/legacy/cluster_lineage.cc backup/legacy/lineage.cc backup/legacy/unrecorded_history.cc
+    backup/snapshot/archive_time.cc backup/snapshot/catalog.cc backup/snapshot/closings.cc backup/snapshot/damage.cc
+    backup/snapshot/deleted_backups.cc backup/snapshot/earlier_cluster.cc backup/snapshot/keep_marker.cc
+    backup/snapshot/manifest.cc backup/snapshot/object_names.cc backup/snapshot/origin_records.cc backup/snapshot/recency.cc
+    backup/snapshot/timeline.cc
+  ALSO backup_archive backup_snapshot)
 quorate_fuzz(certificates USES tls LINKS vendor::openssl)
 quorate_fuzz(compression USES backup_codec rpc)
 quorate_fuzz(config USES config)
