@@ -58,6 +58,7 @@ quorate_fuzz(bucket_contents USES base io backup_codec backup_contract backup_ob
     backup/snapshot/timeline.cc
   ALSO backup_archive backup_snapshot)
 quorate_fuzz(certificates USES tls LINKS vendor::openssl)
+quorate_fuzz(cloud_answers USES backup_objectstore sim fuzz_scripted_server)
 quorate_fuzz(compression USES backup_codec rpc)
 quorate_fuzz(config USES config)
 quorate_fuzz(ctl_text USES base proto
