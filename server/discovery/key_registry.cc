@@ -75,7 +75,7 @@ class KeyRegistry final : public Registry {
     for (const auto& each : response.kvs()) {
       const std::string_view urls = WithoutBlanks(each.value());
       if (urls.find('=') == std::string_view::npos) continue;  // no member wrote this
-      if (!each.key().starts_with(folder)) continue;  // the server has ignored the range
+      if (!each.key().starts_with(folder)) continue;           // the server has ignored the range
       members.push_back({each.key().substr(folder.size()), std::string(urls)});
     }
     return members;
