@@ -31,6 +31,13 @@ bool HasRunOn(const Position& position, const Position& taken) {
          position.revision() > taken.revision_max;
 }
 
+// Only the newest spans count, because an entry may lack the distant ones.
+bool HasSameTip(const Position& one, const Position& other) {
+  if (!one.known() || !other.known()) return one.spans == other.spans;
+  return one.spans.front().timeline == other.spans.front().timeline &&
+         one.spans.front().last == other.spans.front().last;
+}
+
 // What remains of `taken` in a copy that went back to an earlier revision of the same timeline.
 Position KeptPart(const Position& taken, const Position& copy) {
   Position kept = WithoutReplaced(taken);
@@ -54,7 +61,7 @@ bool LacksInheritedWrites(const RankedCopy& one, const RankedCopy& other) {
       return false;
     // A folder without writes of its own only passes on those of an earlier one.
     if (std::any_of(&entry + 1, ancestors.data() + ancestors.size(), [&](const auto& earlier) {
-          return earlier.position.spans == entry.position.spans;
+          return HasSameTip(earlier.position, entry.position);
         }))
       return false;
     inherited.shares_timeline = std::ranges::any_of(ancestors, [&](const FolderPosition& earlier) {

@@ -50,7 +50,7 @@ Result<CurlLibrary> LoadOnce() {
 
 }  // namespace
 
-// deploy/static/linked_curl.cc replaces this function.
+// The static programs replace this function, because they contain libcurl.
 [[gnu::weak]] Result<const CurlLibrary*> CurlLibrary::Load() {
   static const Result<CurlLibrary> library = LoadOnce();
   if (!library.ok()) return library.error();

@@ -452,7 +452,8 @@ std::optional<std::chrono::system_clock::time_point> DateIn(const StoreResponse&
   const std::time_t time = found == response.headers.end() || !curl.ok()
                                ? -1
                                : (*curl)->getdate(found->second.c_str(), nullptr);
-  if (time < 0) return std::nullopt;
+  constexpr std::time_t kYear2200 = 7'258'118'400;  // a much later date overflows the clock
+  if (time < 0 || time > kYear2200) return std::nullopt;
   return std::chrono::system_clock::from_time_t(time);
 }
 

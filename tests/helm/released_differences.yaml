@@ -43,6 +43,12 @@
     - '\S+ rules (etcdusers|etcdroles|etcdbackupschedules|secrets|certificates) delete: absent -> allowed'
     - '\S+ rules (serviceaccounts get|pods get|resourcequotas list|etcd\w+/finalizers update): absent -> allowed'
 
+- why: Only a fleet with a namespaceSelector needs these permissions.
+  releases: '0\.\d'
+  changes:
+    - 'ClusterRole/\S+ rules namespaces (get|list|watch): absent -> allowed'
+    - 'Role/\S+ rules (etcdfleets|etcdfleets/status|events) \w+: absent -> allowed'
+
 - why: Release 0.1 had fewer kinds, and its operator left a failed node later.
   releases: '0\.1'
   changes: ['\S+ rules .*: absent -> allowed', 'Deployment/.* tolerations .*: absent -> \S+']

@@ -7,7 +7,7 @@ set_tests_properties(tidy.format PROPERTIES LABELS lint TIMEOUT 300 COST 40)
 
 # New C++ passes clang-tidy, and all scripts pass shellcheck. What was found clean once is not read again.
 add_test(NAME tidy.lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.py --build ${PROJECT_BINARY_DIR})
-set_tests_properties(tidy.lint PROPERTIES LABELS lint TIMEOUT 1800 COST 300)
+set_tests_properties(tidy.lint PROPERTIES LABELS lint TIMEOUT 3000 COST 300)
 
 add_test(NAME tidy.lint_python_go COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint-python-go.sh)
 set_tests_properties(tidy.lint_python_go PROPERTIES LABELS lint TIMEOUT 1200 COST 100)

@@ -39,7 +39,8 @@ class InputsTest(unittest.TestCase):
             "docs/backup/storage-backends.md": {"e2e.strict_namespace"},
             "tests/clients/java/Matrix.java": {"partial_failures.matrix"},
             "tests/conformance/suite/known-failures.txt": JUDGES,
-            "tests/e2e/cases/mission.sh": {"e2e.release", "platforms.newest_kubernetes", "platforms.oldest_kubernetes"},
+            "tests/e2e/cases/mission.sh": {"e2e.namespace_admin", "e2e.release", "platforms.newest_kubernetes",
+                                           "platforms.oldest_kubernetes"},
             "tests/partial_failures/releases/0.5.txt": {"partial_failures.matrix"},
             "tests/storage_faults/model.py": {"storage_faults.all"},
         }.items():

@@ -116,8 +116,7 @@ http::HttpResponse PutLogLevel(const State& state, const net::Connection& connec
                                const Result<auth::Caller>& caller, std::string_view body) {
   const Status allowed = caller.ok() ? state.auth_store().CheckRoot(*caller) : caller.error();
   const std::string user = caller.ok() ? caller->user : "";
-  const std::string address(connection.remote_address());
-  const audit::Caller audited = AuditCallerOf(user, connection.tls(), address);
+  const audit::Caller audited = AuditCallerOf(user, connection.tls(), connection.remote_address());
   Audit(state, audited, {"/quoratepb.Diagnostics/SetLogLevel", {}, {}, allowed});
   if (!allowed.ok()) return http::HttpResponse::Text(403, allowed.error().message);
   const nlohmann::json json = ParseJson(strings::ToLower(body));

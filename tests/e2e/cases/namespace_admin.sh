@@ -10,7 +10,7 @@ may() { [ "$(kn auth can-i "$@")" = yes ]; }
 holds() { object "$1" | jq -e "$2"; }
 
 tell "--- installation"
-kn create rolebinding alice --clusterrole=admin --user=alice >/dev/null
+K -n "$NS" create rolebinding alice --clusterrole=admin --user=alice >/dev/null
 "$PARTS/helm" install quorate-prerequisites "$CHART" -n quorate-system --create-namespace --set mode=prerequisites >/dev/null
 kn() { K -n "$NS" --as alice "$@"; }
 wait_for "the role admin has the operator's permissions" 30 may create etcdmembers

@@ -73,7 +73,7 @@ class CrossNamespaceFleetTest : public testing::Test {
   }
 
   Json Fleet(const kube::ObjectRef& ref = kFleet) const {
-    return scene_.api.Peek(resources::kEtcdFleets, ref).value("status", Json::object());
+    return scene_.api.Peek(resources::kEtcdFleets, ref)["status"];
   }
   std::string Reason(const kube::ObjectRef& ref = kFleet) const {
     return kube::Text(Fleet(ref), "/conditions/0/reason");

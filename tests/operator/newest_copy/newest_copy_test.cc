@@ -131,6 +131,12 @@ TEST(NewestCopyTest, LongerSequencesGiveTheNewestCopyOrItsSides) {
   search.ExpectNoFailure(kOutcomesPerMille);
 }
 
+TEST(NewestCopyTest, AnIdleCloneAddsNoWritesAlthoughItsAncestorsEntryIsShorter) {
+  Search search;
+  search.Sample(657385531);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
 // The original ran on beside a clone that had been restored, and was then reinstalled.
 TEST(NewestCopyTest, AReinstallationInheritsTheWritesBesideAClone) {
   Search search;
