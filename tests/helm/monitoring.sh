@@ -34,8 +34,8 @@ has '^    grafana_folder: Databases' "metrics.dashboard.annotations do not reach
 sed -n '/^  quorate.json: |/,/^---/{/^    /s/^    //p}' "$WORK/rendered" | jq -S . >"$WORK/mounted" || fail "the dashboard is not valid JSON"
 diff <(jq -S . "$DASHBOARD") "$WORK/mounted" >&2 || fail "the ConfigMap has another dashboard than the file (above)"
 
-# Metrics in the expressions of all panels; histograms appear with the suffix _bucket.
-jq -r '.. | .expr? // empty' "$DASHBOARD" | grep -oE '\b(etcd|quorate|grpc_server|process)_[a-z_]+' | sed 's/_bucket$//' |
+# Metrics in the expressions of all panels; histograms appear with a suffix.
+jq -r '.. | .expr? // empty' "$DASHBOARD" | grep -oE '\b(etcd|quorate|grpc_server|process)_[a-z_]+' | sed -E 's/(_bucket|(_seconds)_(sum|count))$/\2/' |
   sort -u >"$WORK/metrics"
 [ "$(wc -l <"$WORK/metrics")" -ge 20 ] || fail "the panels use fewer than 20 metrics"
 while read -r metric; do

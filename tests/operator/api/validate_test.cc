@@ -236,8 +236,10 @@ TEST(ValidateTest, TheOperatorMakesExactlyTheChecksOfTheCrdRules) {
     for (const Violation& violation : violations) ours.insert(violation.message);
   }
   std::set<std::string> rules;
-  for (const std::string& plural : Plurals())
+  for (const std::string& plural : Plurals()) {
+    if (plural == "etcdfleets") continue;  // its spec has the hint `unchecked`
     CollectMessages(SchemaOf(LoadCrd(plural)), plural == "etcdclusters", rules);
+  }
   EXPECT_EQ(ours, rules);
 }
 
