@@ -37,7 +37,14 @@ std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::EtcdCluster& cluster
   const std::vector<std::string>& past = history.last_restore.past;
   const auto found = std::ranges::find(past, run.status.cluster_id);
   const std::string current = model::RecordedClusterId(cluster, history);
-  if (found == past.end() && !current.empty() && run.status.cluster_id != current) return 0;
+  if (found == past.end() && !current.empty() && run.status.cluster_id != current) {
+    // The source of a restore is later than its own ancestors, whatever their clocks said.
+    const auto is_source = [&](const model::Timeline& timeline) {
+      return timeline.source_cluster == run.status.cluster_id;
+    };
+    return !run.status.cluster_id.empty() && std::ranges::any_of(history.timelines, is_source) ? 1
+                                                                                               : 0;
+  }
   const bool later = history.recovered_at && run.status.completion_time >= history.recovered_at;
   return 2 * (found - past.begin() + 1) + (later ? 1 : 0);
 }

@@ -321,6 +321,7 @@ TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
 
 TEST(DisastersTest, SeedsThatHaveFoundFaults) {
   const std::map<std::uint64_t, const char*> seeds = {
+      {283224894, "the source of a rebuild had a slower clock than its own source"},
       {720065, "the cache of the EtcdCluster is behind while its closing is stored"},
       {720089, "a side of a fork has no backup of its own"},
       {730437, "all volumes are lost just after a learner was added"},
