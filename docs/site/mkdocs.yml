@@ -204,6 +204,5 @@ nav:
       - internals/benchmarks.md
       - internals/benchmark-details.md
       - Partial failures: internals/partial-failures.md
-      - Client matrix: internals/client-matrix.md
       - internals/performance-decisions.md
       - internals/glossary.md
