@@ -177,6 +177,7 @@ nav:
       - reference/exit-codes.md
       - reference/limits.md
       - reference/disk-space.md
+      - reference/compatibility.md
       - reference/differences.md
       - reference/versions.md
   - Standalone:
