@@ -18,6 +18,10 @@ for word in "$@"; do
   case $word in
     -pie) command+=(-static-pie "-Wl,--start-group" "-L$directory") ;;
     -Wl,-rpath,*) ;;
+    */libre2.a | -lre2)  # that of Debian 13 needs parts of Abseil that gRPC does not
+      read -ra needed <<<"$(pkg-config --libs-only-l re2)"
+      command+=("$word" "${needed[@]}")
+      ;;
     *) command+=("$word") ;;
   esac
 done
