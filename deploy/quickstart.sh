@@ -30,6 +30,8 @@ ROOT=$(cd "$HERE/.." && pwd)
 . "$HERE/lib/build.sh"
 # shellcheck source=lib/system.sh
 . "$HERE/lib/system.sh"
+# shellcheck source=lib/space.sh
+. "$HERE/lib/space.sh"
 # shellcheck source=lib/etcd_cluster.sh
 . "$HERE/lib/etcd_cluster.sh"
 # shellcheck source=lib/tour.sh
@@ -57,21 +59,21 @@ parse() {
       up | down | operator | tour) COMMAND=$1 ;;
       --no-tour) TOUR="" ;;
       --skip-build) SKIP_BUILD=yes ;;
-      --cluster) WHERE=${2:-}; shift ;;
-      --cluster=*) WHERE=${1#*=} ;;
-      --nodes) NODES=(--nodes "${2:?"--nodes needs a value"}"); shift ;;
-      --nodes=*) NODES=(--nodes "${1#*=}") ;;
-      --name) NAME=${2:?"--name needs a value"}; shift ;;
-      --name=*) NAME=${1#*=} ;;
-      --pods) QUORATE_PODS=${2:?"--pods needs a value"}; shift ;;
-      --pods=*) QUORATE_PODS=${1#*=} ;;
-      --image) IMAGE=${2:?"--image needs a value"}; shift ;;
-      --image=*) IMAGE=${1#*=} ;;
+      --cluster=* | --nodes=* | --name=* | --pods=* | --image=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
+      --cluster) need_value "$@"; WHERE=$2; shift ;;
+      --nodes) need_value "$@"; NODES=(--nodes "$2"); shift ;;
+      --name) need_value "$@"; NAME=$2; shift ;;
+      --pods) need_value "$@"; QUORATE_PODS=$2; shift ;;
+      --image) need_value "$@"; IMAGE=$2; shift ;;
       -h | --help) usage; exit 0 ;;
       *) die "unknown argument '$1'; see $0 --help" ;;
     esac
     shift
   done
+  check_cluster_name "$NAME"
+  [[ ${#NODES[@]} == 0 || $COMMAND == down ]] || check_node_count "${NODES[1]}" "$NAME"
+  [[ -z $IMAGE || ${IMAGE##*/} == *:* && $IMAGE != *@* ]] ||
+    die "--image $IMAGE: expected a repository and a tag, such as registry.example.com/quorate:$VERSION"
   [[ $WHERE == local || $WHERE == current ]] || die "--cluster $WHERE: expected 'local' (start a local Kubernetes, the default) or 'current' (use your kubeconfig)"
   [[ $COMMAND == up && $WHERE == local ]] || TOUR=""
 }
@@ -101,10 +103,8 @@ use_local() {
 
 list_host_changes() {
   cat >&2 <<TEXT
-The local Kubernetes changes this machine. "$0 down" undoes:
+The local Kubernetes changes no kernel setting of this machine. "$0 down" removes:
   - a network namespace with a link and routes, and the state in $(state_root)
-  - the kubelet's kernel settings: kernel.panic, kernel.panic_on_oops, vm.overcommit_memory, vm.panic_on_oom and
-    kernel.keys.root_max*. Until then, a kernel oops reboots the machine
 It keeps:
   - the Debian packages of deploy/packages.sh, which enable containerd.service
   - several GB in $BUILD, $CACHE and ccache's directory
@@ -216,11 +216,7 @@ install_operator() {
   # Such pods share the host's ports, and 8080 is often taken.
   [[ $WHERE != local || $QUORATE_PODS != processes ]] || set+=(--set metrics.port=26080 --set healthProbe.port=26081)
   step "operator"
-  if [ -n "$IMAGE" ]; then
-    local name=${IMAGE##*/}
-    [[ $name == *:* && $IMAGE != *@* ]] || die "--image $IMAGE: expected a repository and a tag, such as registry.example.com/quorate:$VERSION"
-    set+=(--set-string "image.repository=${IMAGE%:*}" --set-string "image.tag=${IMAGE##*:}")
-  fi
+  [ -z "$IMAGE" ] || set+=(--set-string "image.repository=${IMAGE%:*}" --set-string "image.tag=${IMAGE##*:}")
   [ -z "$IMAGE_KEY" ] || set+=(--set-string "podAnnotations.quorate\.dev/image-key=${IMAGE_KEY:0:16}")
   "$KUBECTL" get namespace "$NAMESPACE" >/dev/null 2>&1 || "$KUBECTL" create namespace "$NAMESPACE" >/dev/null
   "$KUBECTL" label namespace "$NAMESPACE" pod-security.kubernetes.io/enforce=restricted --overwrite >/dev/null
@@ -274,9 +270,17 @@ $([ "$WHERE" = current ] || printf '\n  %s\n' "$("$HERE/local/cluster.sh" env --
 TEXT
 }
 
+check_space() {
+  local sizes=("$CACHE" 600 "$(state_root)/$NAME" 400)
+  [ "$QUORATE_PODS" = processes ] || sizes=("$CACHE" 1200 "$(state_root)/$NAME" 1000)
+  [ -n "$SKIP_BUILD" ] || sizes+=("$BUILD" 1100)
+  need_space "${sizes[@]}"
+}
+
 prepare() {
   if [ "$WHERE" = local ]; then
     choose_pods_for "$NAME"
+    check_space
     note_times
     "prepare_$QUORATE_PODS"
   else

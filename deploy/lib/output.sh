@@ -13,6 +13,9 @@ say() { printf '[%6ss] %s\n' "$(elapsed)" "$*" >&2; }
 # die TEXT: the last line of a failed run; says what to do.
 die() { printf '[%6ss] error: %s\n' "$(elapsed)" "$*" >&2; exit 1; }
 
+# need_value OPTION [ARGUMENT...]: the option is followed by its value.
+need_value() { [[ -n ${2:-} && $2 != --* ]] || die "$1 needs a value; see $0 --help"; }
+
 # progress TEXT: how far a long command is. A terminal has one line for it, which is rewritten; a log gets a line every ten seconds.
 PROGRESS_AT=$SECONDS
 progress() {

@@ -84,6 +84,18 @@ state_root() {
   echo "${QUORATE_STATE:-$parent/quorate-local}"
 }
 
+check_cluster_name() {
+  [[ $1 =~ ^[a-z0-9]([a-z0-9-]{0,18}[a-z0-9])?$ ]] || die "--name $1: use up to 20 lower-case letters, digits and dashes"
+}
+
+# check_node_count COUNT NAME: an existing cluster keeps its nodes.
+check_node_count() {
+  local had
+  [[ $1 =~ ^[123]$ ]] || die "--nodes $1: expected 1, 2 or 3"
+  ! had=$(cat "$(state_root)/$2/nodes" 2>/dev/null) || [ "$1" = "$had" ] ||
+    die "cluster '$2' was created with $had node(s); to get $1, delete it first: deploy/local/cluster.sh down --name $2"
+}
+
 # pods_of NAME: prints how that local cluster runs its pods, or fails if it does not exist.
 pods_of() {
   local subnet

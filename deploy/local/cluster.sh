@@ -8,7 +8,7 @@
 #                        selects the API server's database: etcd (default with containers) or quorate-server.
 #                        --pods (or QUORATE_PODS) selects real nodes in a network namespace, which need root, or pods
 #                        as local processes. The default is containers if this machine allows them
-#   down [--all]         stops the cluster, deletes its state and restores the host's network and kernel settings
+#   down [--all]         stops the cluster, deletes its state and restores the host's network
 #   status               lists its processes
 #   nodes                runs kubectl get nodes
 #   kubeconfig           prints the path of its kubeconfig
@@ -48,7 +48,7 @@ STORAGE=""
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 
 set_paths() {
-  [[ $NAME =~ ^[a-z0-9]([a-z0-9-]{0,18}[a-z0-9])?$ ]] || die "--name $NAME: use up to 20 lower-case letters, digits and dashes"
+  check_cluster_name "$NAME"
   STATE=$STATE_ROOT/$NAME
   RUN=$STATE/run LOGS=$STATE/logs PKI=$STATE/pki
 }
@@ -83,16 +83,13 @@ healthy() {
 # settle_options: what a running or half-started cluster was made with wins; to change it, take it down first.
 settle_options() {
   local had
-  if had=$(cat "$STATE/nodes" 2>/dev/null); then
-    [ -z "$NODES" ] || [ "$NODES" = "$had" ] || die "cluster '$NAME' was created with $had node(s); to get $NODES, delete it first: $0 down --name $NAME"
-    NODES=$had
-  fi
+  [ -z "$NODES" ] || check_node_count "$NODES" "$NAME"
+  [ ! -s "$STATE/nodes" ] || NODES=$(cat "$STATE/nodes")
   if had=$(cat "$STATE/storage-kind" 2>/dev/null); then
     [ -z "$STORAGE" ] || [ "$STORAGE" = "$had" ] || die "cluster '$NAME' stores its state in $had; to change that, delete it first: $0 down --name $NAME"
     STORAGE=$had
   fi
   : "${NODES:=1}" "${STORAGE:=$DEFAULT_STORAGE}"
-  [[ $NODES =~ ^[123]$ ]] || die "--nodes $NODES: expected 1, 2 or 3"
   [[ $STORAGE =~ ^(etcd|quorate)$ ]] || die "--storage $STORAGE: expected etcd or quorate"
 }
 

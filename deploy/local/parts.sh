@@ -53,6 +53,8 @@ PROMETHEUS_MODULE_VERSION=0.313.5  # Prometheus 3.13.5, compiled if conda-forge 
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/go.sh"
 # shellcheck source=../lib/debian.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/debian.sh"
+# shellcheck source=../lib/space.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../lib/space.sh"
 # shellcheck source=../lib/jobs.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/jobs.sh"
 
@@ -142,6 +144,7 @@ finish() {
 prebuilt() {
   need_programs curl python3 zstd bzip2
   conda_programs "$1" "$2" "$OUT" "${@:3}" && return
+  need_space "$WORK" 1000
   say "$GROUP: cannot install $1 $2 from conda-forge; compiling it instead"
   return 1
 }

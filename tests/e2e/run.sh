@@ -93,14 +93,22 @@ setup_processes() {
   "$CLUSTER" load-program quorate.dev/test-minio:1 "$PARTS/minio" --name $STAGE
 }
 
+# Without the settings of single network interfaces, which come and go, and the counter of PIDs.
+kernel_settings() {
+  { find /proc/sys -type f -perm -644 ! -path '*/conf/*' ! -path '*/neigh/*' ! -name ns_last_pid -exec grep -sH '' {} + || true; } | sort
+}
+
 setup_containers() {
+  local settings
   "$ROOT/deploy/packages.sh" cluster tests
   if [ -z "$(stage_clusters)" ]; then
     rm -f "$E2E/networks.txt"
     host_state >"$E2E/host.txt"
   fi
   "$ROOT/deploy/local/parts.sh" tools gojq pause kubernetes coredns minio >/dev/null
+  settings=$(kernel_settings)
   "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
+  ! comm -23 - <(kernel_settings) <<<"$settings" | grep . >&2 || fail "the local Kubernetes has changed these kernel settings"
   [ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
   "$CLUSTER" load-image "$PARTS/minio.tar" --name $STAGE
 }

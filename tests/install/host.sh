@@ -42,14 +42,17 @@ grep -q '^### On a laptop' "$ROOT/README.md" || die "the README lacks the sectio
 
 set_kernel() { echo "$1" >"$SYSCTLS/kernel/panic"; echo "$2" >"$SYSCTLS/kernel/panic_on_oops"; echo "$3" >"$SYSCTLS/vm/overcommit_memory"; }
 kernel() { cat "$SYSCTLS"/{kernel/panic,kernel/panic_on_oops,vm/overcommit_memory} | paste -sd' '; }
-up() { touch "$OWNERS/$1"; save_kernel_settings; set_kernel 10 1 1; }
+up_as_release_0_6() {
+  touch "$OWNERS/$1"
+  printf '%s\n' 'kernel/panic -1 10' 'kernel/panic_on_oops 0 1' 'vm/overcommit_memory 0 1' >"$OWNERS/kernel"
+  set_kernel 10 1 1
+}
 down() { rm "$OWNERS/$1"; restore_kernel_settings; }
-set_kernel -1 0 0
-up 88; up 89; down 88
+up_as_release_0_6 88; touch "$OWNERS/89"; down 88
 expect "while a cluster is left" "10 1 1" "$(kernel)"
 down 89
 expect "after the last cluster" "-1 0 0" "$(kernel)"
-up 88; set_kernel 10 1 2; down 88
+up_as_release_0_6 88; set_kernel 10 1 2; down 88
 expect "with a change by the administrator" "-1 0 2" "$(kernel)"
 rmdir "$OWNERS"
 restore_kernel_settings

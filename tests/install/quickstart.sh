@@ -35,6 +35,19 @@ chmod +x helm kubectl
 fail() { printf 'quickstart: %s\n' "$*" >&2; cat out >&2; exit 1; }
 quickstart() { deploy/quickstart.sh "$@" --cluster current --image registry.example.com:5000/quorate:dev >out 2>&1; }
 
+refuses() {  # refuses PATTERN ARGUMENT...: before it installs or builds anything
+  if deploy/quickstart.sh "${@:2}" >out 2>&1 || ! grep -q -- "$1" out || grep -q '== packages' out; then fail "${*:2}"; fi
+}
+export QUORATE_STATE=$WORK/state QUORATE_PODS=processes
+refuses 'expected 1, 2 or 3' --nodes 9
+refuses '--cluster needs a value' --cluster
+refuses '--name needs a value' --name --no-tour
+refuses 'lower-case letters' --name=My_Cluster
+refuses 'a repository and a tag' --cluster current --image registry.example.com:5000/quorate
+printf '#!/bin/sh\necho header; echo /dev/full 9000 8500 500 95%% /disk\n' | install /dev/stdin df
+refuses 'not enough disk space.*/disk has 500 MB' up
+rm df
+
 quickstart up && quickstart up || fail "it does not run twice"
 [ "$(jq -r .spec.image cluster)" = null ] || fail "the members do not follow the operator's image"
 grep -q -- --reuse-values release || fail "the values of the release are reset"

@@ -4,19 +4,25 @@
 
 SYSCTLS=/proc/sys
 CGROUPS=/sys/fs/cgroup
-# A kubelet sets these for the whole machine when it starts.
-KUBELET_SETTINGS=(kernel/panic=10 kernel/panic_on_oops=1 vm/overcommit_memory=1 vm/panic_on_oom=0
-  kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000)
 
-# Records the settings that the kubelet is about to change. Like them, the record does not survive a reboot.
-save_kernel_settings() {
-  local setting name old
-  for setting in "${KUBELET_SETTINGS[@]}"; do
-    name=${setting%=*}
-    old=$(cat "$SYSCTLS/$name" 2>/dev/null) && [ "$old" != "${setting#*=}" ] || continue
-    printf '%s %s %s\n' "$name" "$old" "${setting#*=}" >>"$OWNERS/kernel"
-    say "the kubelet changes ${name//\//.} from $old to ${setting#*=}; down restores it"
+# exec_with_private_settings DIRECTORY COMMAND...: runs in a mount namespace of its own. A kubelet writes six settings of
+# the whole machine when it starts, such as panic_on_oops. This shows it copies in DIRECTORY instead.
+exec_with_private_settings() {
+  local name
+  mkdir -p "$1"
+  mount --make-rprivate /proc
+  for name in kernel/{panic,panic_on_oops,keys/root_maxkeys,keys/root_maxbytes} vm/{overcommit_memory,panic_on_oom}; do
+    [ -e "/proc/sys/$name" ] || continue
+    cat "/proc/sys/$name" >"$1/${name##*/}"
+    mount --bind "$1/${name##*/}" "/proc/sys/$name"
   done
+  exec "${@:2}"
+}
+
+# share_mounts DIRECTORY: what the kubelet mounts below it in that namespace is then visible to containerd, and the reverse.
+share_mounts() {
+  [[ $(findmnt --noheadings --output PROPAGATION --target "$1" | tail -1) != *shared* ]] || return 0
+  { mount --rbind "$1" "$1" && mount --make-rshared "$1"; } || die "cannot make $1 a shared mount; use --pods processes"
 }
 
 # Prints the cgroup that containerd puts the pods of all local clusters in, in the hierarchy of the CPU controller.
@@ -51,7 +57,7 @@ restore_values() {
   rm -f "$1"
 }
 
-# Restores the settings and the CPU weight once no cluster is left.
+# Restores the CPU weight once no cluster is left, and the settings that a cluster of release 0.6 has changed.
 restore_kernel_settings() {
   [[ -d $OWNERS && -z $(find "$OWNERS" -type f -name '[0-9]*') ]] || return 0
   restore_values "$OWNERS/kernel" "$SYSCTLS"

@@ -132,7 +132,9 @@ start_containerd() {
 start_kubelet() {
   local k=$1
   write_kubelet_config "$k"
-  start_inside "kubelet-node$k" "$KUBERNETES/kubelet" --config="$STATE/node$k/kubelet.yaml" --kubeconfig="$PKI/node$k.kubeconfig" \
+  start_inside "kubelet-node$k" unshare --mount --propagation unchanged \
+    bash -ec "$(declare -f exec_with_private_settings)"'; exec_with_private_settings "$@"' kubelet "$STATE/node$k/settings" \
+    "$KUBERNETES/kubelet" --config="$STATE/node$k/kubelet.yaml" --kubeconfig="$PKI/node$k.kubeconfig" \
     --hostname-override="node$k" --node-ip="$(node_ip "$k")" --root-dir="$STATE/node$k/kubelet" --cert-dir="$STATE/node$k/kubelet/pki"
 }
 
@@ -175,12 +177,12 @@ end_containers() {
   for pid in $pids; do kill -9 "$pid" 2>/dev/null || true; done
 }
 
-# unmount_below DIR: deepest first; a busy one is detached.
+# unmount_below DIR: deepest first, and DIR itself last; a busy one is detached.
 unmount_below() {
   local dir=$1 mounted
-  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep "^$dir/" | sort -r)
+  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep -E "^$dir(/|$)" | sort -r)
   [ ${#mounted[@]} -eq 0 ] || umount "${mounted[@]}" 2>/dev/null || true
-  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep "^$dir/" | sort -r)
+  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep -E "^$dir(/|$)" | sort -r)
   [ ${#mounted[@]} -eq 0 ] || umount -l "${mounted[@]}" 2>/dev/null || true
 }
 

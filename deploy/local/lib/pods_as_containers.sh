@@ -40,7 +40,7 @@ end_outdated_processes() { :; }
 start_cluster() {
   local k
   note_folders
-  save_kernel_settings
+  share_mounts "$STATE"
   vacate_container_cgroup
   say "cluster '$NAME': $NODES node(s), storage $STORAGE, network $CLUSTER_CIDR in namespace $NETNS"
   network_up
@@ -111,6 +111,7 @@ stop_node() {
 
 start_node() {
   need_running
+  share_mounts "$STATE"
   if (($1 > NODES)); then
     NODES=$1 network_up
     NODES=$1 pki_up
