@@ -2,7 +2,7 @@
 # run.sh: installs what is missing, builds Quorate and runs a tier of its tests.
 #
 # Usage: tests/run.sh [--default] [--extended] [--no-e2e] [--label LABEL]... [--pods containers|processes] [--ci]
-#        tests/run.sh --slow [--list] [PART...]
+#        tests/run.sh --slow [--list] [--shard K/N] [PART...]
 #
 #   --default       the unit tests of every library, a rolling update under kube-apiserver, and one end-to-end test of the
 #                   operator. This tier runs unless you name another.
@@ -15,12 +15,14 @@
 #   --ci            prints the 20 slowest tests. If pods run as containers, a skipped test is a failure.
 #   --slow          the tests that take hours: sanitizers, fuzzing, etcd's test suites, upgrades and long runs.
 #                   PART is the name of one, or of a group such as "e2e". Many need root.
-#   --slow release  the parts that a release must pass, except those that have passed with the current inputs
+#   --slow release  the release gate, except the parts that have passed with the same programs and scripts
+#   --slow nightly  sanitizers, fuzzing, packaging and the long sweeps, except the parts that have passed for this version
+#   --shard K/N     runs only the Kth of N equal shares of the slow parts
 #   --list          shows the slow parts, their durations, and which of them have passed or failed
 #
-# Only installing packages needs root; other users get the command to run. The summary names each test that could not
-# run, and why. Seeds follow the commit, unless QUORATE_SEED_BASE is set. A slow part that has failed keeps its seed
-# until it passes. The log is build/release/tests.log; each slow part has its own in build/release/slow.
+# Only installing packages needs root; other users get the command to run. No kernel setting is changed, and the local
+# Kubernetes is removed at the end. The summary names each test that could not run, and why. Seeds follow the commit,
+# unless QUORATE_SEED_BASE is set. The log is build/release/tests.log; each slow part has its own in build/release/slow.
 # tests/README.md has the durations.
 set -euo pipefail
 
@@ -31,11 +33,14 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$ROOT/deploy/lib/build.sh"
 # shellcheck source=../deploy/lib/system.sh
 . "$ROOT/deploy/lib/system.sh"
+# shellcheck source=../deploy/lib/space.sh
+. "$ROOT/deploy/lib/space.sh"
 # shellcheck source=support/seed.sh
 . "$ROOT/tests/support/seed.sh"
 export STARTED_MS
 
-TIER="" E2E=yes LABELED="" LIST="" SLOW_PARTS=() OPTIONS=()
+TIER="" E2E=yes LABELED="" LIST="" SLOW_PARTS=() OPTIONS=() SHARD=()
+LABELS="unit contract sim conformance chaos lint e2e fuzz default extended"
 RUNNER=(python3 -B "$ROOT/tests/tiers/runner.py")
 
 add_tier() {
@@ -46,14 +51,27 @@ add_tier() {
   esac
 }
 
+# Like ctest, --label takes a regular expression.
+check_label() { tr ' ' '\n' <<<"$LABELS" | grep -E -- "$1" >/dev/null || die "no test has the label '$1'; the labels are: $LABELS"; }
+
+# The runner needs Python, which may not be installed yet.
+check_parts() {
+  local name
+  for name in "$@"; do
+    [[ $name =~ ^(release|nightly)$ ]] || grep -q -- "^${name/#release./platforms.}[. ]" "$ROOT/tests/tiers/slow.txt" ||
+      die "there is no slow part '$name'; see $0 --slow --list"
+  done
+}
+
 parse() {
   while [ $# -gt 0 ]; do
     case $1 in
       --default | --extended | --slow) add_tier "${1#--}" ;;
       --no-e2e) E2E="" OPTIONS+=("$1") ;;
-      --label) LABELED=yes OPTIONS+=("$1=${2:?"--label needs a value"}"); shift ;;
-      --pods) QUORATE_PODS=${2:?"--pods needs a value"}; shift ;;
-      --pods=*) QUORATE_PODS=${1#*=} ;;
+      --label=* | --pods=* | --shard=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
+      --label) need_value "$@"; check_label "$2"; LABELED=yes OPTIONS+=("$1=$2"); shift ;;
+      --pods) need_value "$@"; QUORATE_PODS=$2; shift ;;
+      --shard) need_value "$@"; SHARD=("$1" "$2"); shift ;;
       --ci) OPTIONS+=("$1") ;;
       --list) LIST=yes ;;
       -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
@@ -64,8 +82,9 @@ parse() {
   done
   if [ "$TIER" = slow ]; then
     [ ${#OPTIONS[@]} = 0 ] || die "--slow takes names of parts, not ${OPTIONS[0]%%=*}; see $0 --slow --list"
-  elif [[ -n $LIST || ${#SLOW_PARTS[@]} -gt 0 ]]; then
-    die "--list and the names of parts are only valid with --slow; see $0 --help"
+    check_parts "${SLOW_PARTS[@]}"
+  elif [[ -n $LIST || ${#SLOW_PARTS[@]} -gt 0 || ${#SHARD[@]} -gt 0 ]]; then
+    die "--list, --shard and the names of parts are only valid with --slow; see $0 --help"
   elif [[ " ${OPTIONS[*]:-} " == *" --label=fuzz "* ]]; then
     [ ${#OPTIONS[@]} = 1 ] || [[ ${#OPTIONS[@]} == 2 && -z $E2E ]] || die "run fuzzing on its own: $0 --slow fuzz.all"
     TIER=slow SLOW_PARTS=(fuzz.all) OPTIONS=()  # the label is the old name of this part
@@ -85,6 +104,13 @@ install_packages() {
   "$ROOT/deploy/packages.sh" "${groups[@]}" >&2
 }
 
+check_space() {
+  local -A build_mb=([default]=2200 [extended]=3500 [both]=3500 [slow]=3500)
+  local sizes=("$BUILD" "${build_mb[$TIER]}" "${QUORATE_CACHE:-$HOME/.cache/quorate}" 800)
+  [ -z "$E2E" ] || sizes+=("$(state_root)/e2e" 1000)
+  need_space "${sizes[@]}"
+}
+
 choose_seed() {
   export QUORATE_SEED_BASE=${QUORATE_SEED_BASE:-$(commit_seed "$ROOT")}
   [[ $QUORATE_SEED_BASE =~ ^([1-9][0-9]{0,8}|1000000000)$ ]] || die "QUORATE_SEED_BASE must be a number from 1 to 1000000000"
@@ -92,11 +118,12 @@ choose_seed() {
 }
 
 parse "$@"
-[ -z "$LIST" ] || exec "${RUNNER[@]}" slow "${SLOW_PARTS[@]}" --list
+[ -z "$LIST" ] || exec "${RUNNER[@]}" slow "${SLOW_PARTS[@]}" "${SHARD[@]}" --list
 choose_pods /etc/os-release
 [[ -z $E2E || $TIER != default || -n $LABELED || $QUORATE_PODS == containers ]] || need_free_ports
 bypass_proxy localhost,127.0.0.1
 choose_seed
+check_space
 install_packages
 need_go
-exec "${RUNNER[@]}" "$TIER" "${SLOW_PARTS[@]}" "${OPTIONS[@]}" --jobs "$(test_jobs)" --e2e-jobs "$(e2e_jobs)"
+exec "${RUNNER[@]}" "$TIER" "${SLOW_PARTS[@]}" "${SHARD[@]}" "${OPTIONS[@]}" --jobs "$(test_jobs)" --e2e-jobs "$(e2e_jobs)"

@@ -39,6 +39,8 @@ quorate_slow_test(full.chaos ${on_debian13} bin/quorate-chaos
   tests/chaos/run --minutes 2 --round-seconds 60 --members 0 --faults 13)
 quorate_slow_test(storage_faults.all ${on_debian13} bin/libquorate-faults.so bin/quorate-move-to-level
   python3 -B tests/storage_faults/sweep.py)
+quorate_slow_test(storage_faults.sample ${on_debian13} bin/libquorate-faults.so bin/quorate-move-to-level
+  python3 -B tests/storage_faults/sweep.py --sample 30)
 # The earlier release is built outside of Debian 13, with the older RocksDB.
 quorate_slow_test(debian13.rollback sh -c "image=$(tests/peers/install-release e3cedffc) && \
   exec ${on_debian13} python3 -B tests/server/app/scripts/mixed_releases.py \"$image\"")
@@ -47,7 +49,10 @@ quorate_slow_test(judges.robustness ${on_debian13} --only-programs tests/conform
 quorate_slow_test(judges.kubernetes ${on_debian13} --only-programs tests/conformance/suite/kubernetes)
 quorate_slow_test(judges.etcd_3_7 ${on_debian13} --only-programs tests/conformance/suite/run --newest)
 quorate_slow_test(partial_failures.matrix ${on_debian13} --only-programs tests/partial_failures/run --matrix)
-set_tests_properties(judges.robustness judges.kubernetes judges.etcd_3_7 partial_failures.matrix PROPERTIES RUN_SERIAL TRUE)
+quorate_slow_test(partial_failures.three_faults ${on_debian13} --only-programs tests/partial_failures/run --matrix --reuse etcd
+  leader-stall cut-one-tls restart)
+set_tests_properties(judges.robustness judges.kubernetes judges.etcd_3_7 partial_failures.matrix partial_failures.three_faults
+  PROPERTIES RUN_SERIAL TRUE)
 
 foreach(kind thread address)
   quorate_slow_test(sanitizers.${kind}.server tests/sanitizers/run ${kind} --group server --chaos 2)
@@ -57,6 +62,8 @@ endforeach()
 
 # The full size of the tests of which CI runs a sample.
 quorate_slow_test(full.cluster_sim $<TARGET_FILE:cluster_sim_test> --gtest_filter=SimTest.FreshSeeds*)
+quorate_slow_test(full.disasters QUORATE_SEEDS=50 $<TARGET_FILE:operator_disasters_test>)
+set_tests_properties(full.disasters PROPERTIES COST 2000)  # the longest of its batch starts first
 quorate_slow_test(full.operator QUORATE_SEEDS=2000 $<TARGET_FILE:operator_scenarios_test> --gtest_filter=*Seeds*)
 quorate_slow_test(full.operator_states QUORATE_STATES=2000000 $<TARGET_FILE:operator_states_test>)
 quorate_slow_test(full.planner QUORATE_WALKS=300 $<TARGET_FILE:operator_plan_test>)
@@ -76,7 +83,6 @@ quorate_slow_test(seeds.planner QUORATE_WALKS=3000 $<TARGET_FILE:operator_plan_t
 quorate_slow_test(seeds.operator QUORATE_SEEDS=10000 $<TARGET_FILE:operator_scenarios_test> --gtest_filter=*Seeds*)
 quorate_slow_test(seeds.operator_with_servers QUORATE_SEEDS=1000 $<TARGET_FILE:operator_whole_test>)
 quorate_slow_test(seeds.disasters QUORATE_SEEDS=150 $<TARGET_FILE:operator_disasters_test>)
-set_tests_properties(seeds.disasters PROPERTIES COST 2000)  # the longest of its batch starts first
 quorate_slow_test(seeds.sequences QUORATE_SEQUENCES=0 $<TARGET_FILE:operator_disasters_test> --gtest_filter=SequencesTest.*)
 quorate_slow_test(seeds.newest_copy QUORATE_EVENTS=5 QUORATE_SEEDS=100000 $<TARGET_FILE:operator_newest_copy_test>)
 quorate_slow_test(seeds.backup_histories QUORATE_HISTORIES=10000 $<TARGET_FILE:backup_histories_test>)

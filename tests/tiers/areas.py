@@ -41,18 +41,11 @@ def find_areas(build: pathlib.Path) -> dict[str, str]:
     return areas
 
 
-def count_cases(result: Result) -> int:
-    """A GoogleTest program counts with each case that passed, and any other test as one."""
-    return sum(line.startswith("[       OK ]") for line in result.output) or int(result.status == "Passed")
-
-
 def summarize(results: list[Result], areas: dict[str, str], failures: set[str]) -> list[str]:
     lines = []
     for area in [*AREAS, OTHER]:
         own = [result for result in results if areas.get(result.name, OTHER) == area]
         if own:
-            problems = {"FAILED": sum(result.name in failures for result in own),
-                        "skipped": sum(len(result.find_skips()) for result in own)}
-            lines.append(f"{area:60}{sum(map(count_cases, own)):5} passed"
-                         + "".join(f", {count} {word}" for word, count in problems.items() if count))
+            failed = sum(result.name in failures for result in own)
+            lines.append(f"{area:60}{len(own) - failed:5} passed" + (f", {failed} FAILED" if failed else ""))
     return lines

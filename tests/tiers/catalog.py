@@ -4,6 +4,7 @@ import dataclasses
 import itertools
 import math
 import pathlib
+import re
 
 # For each tier, the labels that select a test and those that exclude it. Unit tests are in the default tier and all
 # other kinds in the extended one, unless a test has the name of a tier as a label. quorate_test() uses the same rule for
@@ -16,6 +17,14 @@ TIERS = {
     "both": (f"{DEFAULT}|{EXTENDED}", "slow"),
     "slow": ("slow", "default|extended"),
 }
+# What a user misses without each tier.
+NOT_RUN = {
+    "default": "tests/run.sh: the unit tests",
+    "extended": "tests/run.sh --extended: disasters, the cluster simulator, chaos, comparisons with etcd, most end-to-end tests",
+    "slow": "tests/run.sh --slow: etcd's and Kubernetes' own suites, upgrades, sanitizers, fuzzing, packaging, benchmarks",
+}
+# The groups of slow parts that resume where they stopped, and their names in the column "tier" of slow.txt.
+RESUMING = {"release": "gate", "nightly": "nightly"}
 
 
 class UsageError(Exception):
@@ -28,15 +37,16 @@ class Part:
 
     name: str
     minutes: int
-    in_gate: bool
+    tier: str
     scope: str
+    is_random: bool
     jobs: int
     description: str
 
     def matches(self, name: str) -> bool:
         """Tells whether the name is this part's, or that of a group which contains it."""
-        if name == "release":
-            return self.in_gate
+        if name in RESUMING:
+            return self.tier == RESUMING[name]
         if name.startswith("release."):  # the old name of the group
             name = name.replace("release", "platforms", 1)
         return f"{self.name}.".startswith(f"{name}.")
@@ -54,12 +64,23 @@ def read_parts(root: pathlib.Path, names: list[str]) -> list[Part]:
     parts = []
     for line in (root / "tests/tiers/slow.txt").read_text().splitlines():
         if line and not line.startswith("#"):
-            name, minutes, gate, scope, jobs, description = line.split(maxsplit=5)
-            parts.append(Part(name, int(minutes), {"gate": True, "-": False}[gate], scope, int(jobs), description))
+            name, minutes, tier, scope, random, jobs, description = line.split(maxsplit=6)
+            parts.append(Part(name, int(minutes), tier, scope, {"yes": True, "-": False}[random], int(jobs), description))
     for name in names:
         if not any(part.matches(name) for part in parts):
             raise UsageError(f"there is no slow part '{name}'; see tests/run.sh --slow --list")
     return [part for part in parts if not names or any(map(part.matches, names))]
+
+
+def select_shard(parts: list[Part], shard: str) -> list[Part]:
+    """For "K/N", divides the parts into N sets of about the same duration, and returns set K."""
+    match = re.fullmatch(r"([1-9]\d*)/([1-9]\d*)", shard)
+    if not match or int(match[1]) > int(match[2]):
+        raise UsageError(f"--shard {shard}: expected K/N, such as 1/4")
+    shards: list[list[Part]] = [[] for _ in range(int(match[2]))]
+    for part in sorted(parts, key=lambda part: -part.minutes):
+        min(shards, key=lambda chosen: sum(other.minutes for other in chosen)).append(part)
+    return [part for part in parts if part in shards[int(match[1]) - 1]]
 
 
 def make_batches(parts: list[Part]) -> list[list[Part]]:

@@ -6,7 +6,7 @@ import re
 import subprocess
 import sys
 
-from catalog import read_parts, select_tier
+from catalog import RESUMING, read_parts, select_tier
 from inputs import SCOPES
 
 
@@ -29,6 +29,8 @@ def main() -> int:
         "slow tests that tests/tiers/slow.txt does not list": tiers["slow"] - listed,
         "rows of tests/tiers/slow.txt without a slow test": listed - tiers["slow"],
         "rows of tests/tiers/slow.txt with unknown sources": {part.name for part in parts if part.scope not in SCOPES},
+        "rows of tests/tiers/slow.txt with an unknown tier":
+            {part.name for part in parts if part.tier not in [*RESUMING.values(), "-"]},
         "tests of other tiers that plain ctest runs": quick & (tiers["extended"] | tiers["slow"]),
     }
     for problem, names in problems.items():

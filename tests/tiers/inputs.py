@@ -1,4 +1,4 @@
-"""What the result of a slow part depends on: its command, its own files, and the sources or programs that it tests."""
+"""What the result of a slow part depends on: its command, and the programs, scripts and data that it runs."""
 
 import fnmatch
 import functools
@@ -9,11 +9,13 @@ import re
 import subprocess
 
 from catalog import Part
-from references import WORD, References
+from references import COMMENT, WORD, References
 from snapshot import Snapshot
 
-# What the parts of each scope do NOT depend on, unless it is one of their own files (references.py). A new directory
-# therefore counts for every part that tests sources.
+# The hashes of the programs stand for these.
+COMPILED = ("*.cc", "*.h", "*.proto", "*.cmake", "*.cmake.in", "*CMakeLists.txt", "CMakePresets.json", ".clang-*")
+# What the parts of each scope do NOT depend on, unless it is one of their own files (references.py). The data and scripts
+# of a new directory therefore count for every part.
 DOCS = ("docs/*", "*.md")
 SINGLE_TESTS = ("deploy/arm64.sh", "deploy/release*", "tests/bench/*.py", "tests/bench/compare", "tests/clients/*",
                 "tests/conformance/suite/*", "tests/docs/*", "tests/e2e/cases/*", "tests/fuzz/*", "tests/helm/*",
@@ -24,6 +26,7 @@ END_TO_END = ("deploy/*.sh", "deploy/local/*", "deploy/tour/*", "plugin/*", "tes
 OPERATOR = ("crds/*", "deploy/*", "helm/*", "operator/*", "tests/operator/*")
 SCOPES = {
     "all": (),
+    "image": DOCS + SINGLE_TESTS,
     "code": DOCS + SINGLE_TESTS,
     "operator": DOCS + SINGLE_TESTS + END_TO_END,
     "server": DOCS + SINGLE_TESTS + END_TO_END + OPERATOR,
@@ -32,7 +35,9 @@ SCOPES = {
 PEERS = "deploy/local/parts.sh"  # has the versions of etcd, Kubernetes and MinIO
 ON_DEBIAN_13 = "tests/release/debian13.sh"  # runs the parts of the scope "programs"
 NOT_BUILT = "not built"
-CACHE_ENTRY = re.compile(r"^([\w.-]+):(?!INTERNAL|STATIC)\w+=(.*)", re.MULTILINE)
+BUILT = ("build/release/bin/", "build/release/tests/")
+SERVER = ["bin/quorate-server", "bin/quoratectl"]
+SHIPPED = [*SERVER, "bin/quorate-operator"]
 
 # For each slow test, its environment and its command. ctest has no command for a program that is not built.
 Commands = dict[str, list[str]]
@@ -56,9 +61,24 @@ def find_release_build() -> str:
     return "build/release" if is_debian_13 else "build/debian13/release"
 
 
-def list_programs(command: list[str]) -> list[str]:
-    """Returns what ON_DEBIAN_13 builds for this command."""
-    return ["bin/quorate-server", "bin/quoratectl", *(word for word in command if word.startswith("bin/"))]
+def list_shipped_programs(part: Part, command: list[str]) -> list[str]:
+    """Returns what ON_DEBIAN_13 must build for this part."""
+    if part.scope == "programs":
+        return [*SERVER, *(word for word in command if word.startswith("bin/"))]
+    return SHIPPED if part.scope == "image" else []
+
+
+def hash_program(path: pathlib.Path) -> str:
+    return hash_file(path, path.stat().st_ctime_ns) if path.exists() else NOT_BUILT
+
+
+@functools.cache
+def hash_file(path: pathlib.Path, _changed_at: int) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest()
+
+
+def compile_patterns(patterns: tuple[str, ...]) -> re.Pattern[str]:
+    return re.compile("|".join(map(fnmatch.translate, patterns)) or "$")
 
 
 def hash_value(value: object) -> str:
@@ -73,31 +93,41 @@ class Inputs:
         self.sources = sources
         self.commands = commands
         self.references = References(root, sources)
-        self.cache = self.read("build/release/CMakeCache.txt")
-        configured = re.search(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", self.cache, re.MULTILINE)
+        configured = re.search(r"^CMAKE_HOME_DIRECTORY:INTERNAL=(.*)", self.read("build/release/CMakeCache.txt"), re.MULTILINE)
         self.prefix = f"{configured[1] if configured else root}/"  # CMake keeps the symbolic links in the root's path
 
     def collect(self, part: Part) -> Snapshot:
         """Only sources have a modification time: it does not matter if a program is linked again."""
+        if part.tier == "nightly":
+            return {"the version": re.findall(r"^project\(\w+ VERSION (\S+)", self.read("CMakeLists.txt"), re.MULTILINE)}
         command = self.commands.get(part.name, [])
-        own = self.find_own_files(part, command)
-        excluded = re.compile("|".join(map(fnmatch.translate, SCOPES[part.scope])) or "$")
-        inputs = {path: value for path, value in self.sources.items() if path in own or not excluded.match(path)}
-        inputs["the command"] = [hash_value(command)]
-        if part.scope == "programs":
-            paths = [f"{find_release_build()}/{program}" for program in list_programs(command)]
-            return inputs | {path: [self.hash_program(path)] for path in paths}
-        options = sorted(CACHE_ENTRY.findall(self.cache))
-        return inputs | {"build/release/CMakeCache.txt": [hash_value(options)]}
-
-    def find_own_files(self, part: Part, command: list[str]) -> set[str]:
         words = set(WORD.findall(" ".join(command).replace(self.prefix, "")))
+        own = self.find_own_files(part, words)
+        excluded = compile_patterns(SCOPES[part.scope])
+        compiled = compile_patterns(() if part.scope == "all" else COMPILED)
+        inputs = {path: value for path, value in self.sources.items()
+                  if (path in own or not excluded.match(path)) and not compiled.match(path)}
+        programs = [f"{find_release_build()}/{program}" for program in list_shipped_programs(part, command)]
+        if part.scope != "programs":
+            programs += self.find_programs(part, words, own)
+        return inputs | {path: [hash_program(self.root / path)] for path in programs} | {"the command": [hash_value(command)]}
+
+    def find_own_files(self, part: Part, words: set[str]) -> set[str]:
         if part.scope == "programs":  # their hashes stand for the scripts that build them
             return self.references.follow(words - {ON_DEBIAN_13}) | {ON_DEBIAN_13}
-        sources = [source for word in words if word.startswith(("build/release/bin/", "build/release/tests/"))
-                   for source in self.find_sources(word.rpartition("/")[2])]
-        cases = [f"tests/e2e/cases/{word}.sh" for word in words] if part.scope == "code" else []
+        sources = [source for word in words if word.startswith(BUILT) for source in self.find_sources(word.rpartition("/")[2])]
+        cases = [f"tests/e2e/cases/{word}.sh" for word in words] if part.scope in ("code", "image") else []
         return self.references.follow([PEERS, *words, *sources, *cases])
+
+    def find_programs(self, part: Part, words: set[str], own: set[str]) -> list[str]:
+        """Returns the programs of the scope, and those that the command or the test's own files name."""
+        texts = [COMMENT.sub("", self.read(path)) for path in own if path.startswith("tests/")]
+        names = {word.rpartition("/")[2] for word in words.union(*map(WORD.findall, texts))}
+        prefixes = tuple(name for name in names if name.endswith("s_"))  # as in mutants_$name
+        named = [str(path.relative_to(self.root)) for directory in BUILT for path in (self.root / directory).glob("*")
+                 if (path.name in names or path.name.startswith(prefixes)) and path.is_file() and not path.is_symlink()
+                 and not path.name.startswith("kubectl")]  # the tests build the plugin, so its sources count
+        return named + [f"build/release/{program}" for program in (SERVER if part.scope in ("server", "operator") else SHIPPED)]
 
     def find_sources(self, program: str) -> list[str]:
         """Returns the sources of a test program, without its libraries."""
@@ -109,8 +139,5 @@ class Inputs:
     def units(self) -> list[dict[str, str]]:
         return list(json.loads(self.read("build/release/compile_commands.json") or "[]"))
 
-    def hash_program(self, path: str) -> str:
-        return hashlib.sha256((self.root / path).read_bytes()).hexdigest() if (self.root / path).exists() else NOT_BUILT
-
     def read(self, path: str) -> str:
-        return (self.root / path).read_text() if (self.root / path).exists() else ""
+        return (self.root / path).read_text(errors="replace") if (self.root / path).is_file() else ""

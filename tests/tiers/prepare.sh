@@ -9,7 +9,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # shellcheck source=../../deploy/lib/build.sh
 . "$ROOT/deploy/lib/build.sh"
 
-tier=$1 e2e=$2 target=default_tier parts=(control_plane minio gojq tools) neighbours=()
+tier=$1 e2e=$2 target=default_tier parts=(control_plane minio gojq tools) neighbours=() releases=()
 shift 2
 [ "$tier" = default ] || target=all_tests parts+=(etcd helm3)
 [[ $tier == default || $tier == slow ]] || parts+=(azurite gcs promtool actionlint)
@@ -19,6 +19,7 @@ for name in "$@"; do
     e2e.release_deletion) neighbours+=(gitops argo) ;;
     e2e.cert_manager) neighbours+=(cert-manager) ;;
     e2e.prometheus) parts+=(prometheus) ;;
+    e2e.upgrade_0_6* | debian13.rollback) releases=(e3cedffc) ;;
   esac
 done
 
@@ -39,4 +40,5 @@ for name in "${neighbours[@]}"; do "$ROOT/tests/neighbours/build.sh" "$name" >/d
 phase "Kubernetes and other programs"
 finish_parts
 PHASES=$PHASES "$ROOT/deploy/local/parts.sh" "${parts[@]}" >/dev/null
+[ "$QUORATE_PODS" != containers ] || for name in "${releases[@]}"; do "$ROOT/tests/peers/install-release" "$name" >/dev/null; done
 tell_phases

@@ -12,6 +12,7 @@ STARTED = float(os.environ.get("STARTED_MS", time.time() * 1000)) / 1000  # the 
 CLEAR_LINE = "\r\033[K" if sys.stderr.isatty() else ""
 NOISE = re.compile(r'\{"level":"(debug|info)"|^\[ +(RUN|OK) +\]|^\[-+\]|^$')
 IMPORTANT = re.compile(r'"level":"(warn|error|dpanic|panic|fatal)"|QUORATE_\w*SEED|--seed')
+FIXTURE = re.compile(r"e2e\.(setup|cleanup)")
 FAILURE = re.compile(r":\d+: Failure$")
 
 
@@ -72,6 +73,11 @@ class Report:
         self.failures[name] = reason
         say(f"failed: {name} ({reason})")
 
+    def list_counted(self) -> list[Result]:
+        """Starting or deleting a Kubernetes is no test, unless it fails."""
+        return [result for result in self.results
+                if result.name in self.failures or (result.status != "Skipped" and not FIXTURE.match(result.name))]
+
     def print_slowest(self) -> None:
         slowest = sorted(self.results, key=lambda result: -result.seconds)[:20]
         print_list("The slowest tests:", [f"{result.seconds:5.0f} s  {result.name}" for result in slowest])
@@ -85,7 +91,7 @@ class Report:
         print_list("The following tests did not run:", [skip for result in self.results for skip in result.find_skips()])
         print_list("The following tests FAILED:", [f"{name} ({reason})" for name, reason in self.failures.items()])
         say(note)
-        counted = {result.name for result in self.results if result.status != "Skipped"} | self.failures.keys()
+        counted = {result.name for result in self.list_counted()} | self.failures.keys()
         total, failed = len(counted) + passed_earlier, len(self.failures)
         print(f"{(total - failed) * 100 // max(total, 1)}% tests passed, {failed} tests failed out of {total}")
         return 1 if failed else 0

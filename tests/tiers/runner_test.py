@@ -1,6 +1,7 @@
 """Tests runner.py on a small ctest project without .git, whose tests are shell scripts."""
 
 import fcntl
+import hashlib
 import os
 import pathlib
 import shutil
@@ -15,7 +16,7 @@ from inputs import find_release_build
 HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = """
 cmake_minimum_required(VERSION 3.25)
-project(sample NONE)
+project(sample VERSION 1.0 LANGUAGES NONE)
 enable_testing()
 set(arguments_e2e.code code)
 set(arguments_e2e.docs docs)
@@ -29,7 +30,7 @@ sample(unit unit)
 sample(model sim default)
 sample(seeds sim)
 sample(lint lint)
-foreach(name server.a.one e2e.code e2e.docs optional judge)
+foreach(name server.a.one e2e.code e2e.docs optional judge sweep seeded)
   sample(${name} slow)
 endforeach()
 sample(setup e2e)
@@ -37,12 +38,21 @@ set_tests_properties(setup PROPERTIES FIXTURES_SETUP stage)
 set_tests_properties(e2e.code e2e.docs PROPERTIES FIXTURES_REQUIRED stage)
 """
 PARTS = """
-server.a.one  3  gate  server  1  runs alone
-e2e.code      4  gate  code    2  shares the stage
-e2e.docs      5  gate  code    2  runs a page
-optional      9  -     code    1  is not in the gate
+server.a.one  3  gate     server  -  1  runs alone
+e2e.code      4  gate     code    -  2  shares the stage
+e2e.docs      5  gate     code    -  2  runs a page
+optional      9  nightly  code    -  1  is not in the gate
+sweep         8  nightly  all     -  1  is not either
 """
-JUDGE = "judge 2 gate programs 1 tests the release's programs"
+JUDGE = "judge 2 gate programs - 1 tests the release's programs"
+SEEDED = "seeded 2 gate server yes 1 is randomized"
+PREPARE = """#!/bin/sh
+mkdir -p build/release/bin
+grep -v // server/a.cc | tee build/release/bin/quoratectl >build/release/bin/quorate-server
+cat operator/b.cc >build/release/bin/quorate-operator
+cat tests/e2e/checker.cc >build/release/bin/checker
+touch build/prepare; . build/prepare
+"""
 # The compiler ignores comments.
 BUILD_RELEASE = f"""#!/bin/sh
 touch build/compile; . build/compile
@@ -61,7 +71,9 @@ class RunnerTest(unittest.TestCase):
         shutil.copytree(HERE, self.root / "tests/tiers")
         self.write("CMakeLists.txt", PROJECT)
         self.write("tests/tiers/slow.txt", PARTS)
-        self.write("tests/tiers/prepare.sh", "#!/bin/sh\ntouch build/prepare; . build/prepare")
+        self.write("tests/tiers/prepare.sh", PREPARE)
+        self.write("operator/b.cc", "old")
+        self.write("tests/e2e/checker.cc", "old")
         self.write("server/a.cc", "old\n")
         self.write("tests/e2e/cases/docs.sh", "follow backup/page  # docs/other.md explains it")
         self.write("docs/backup/page.md", "old")
@@ -98,7 +110,7 @@ class RunnerTest(unittest.TestCase):
         self.assertRegex(self.output, r"(?s)slowest tests.*\n100% tests passed, 0 tests failed out of 5\n$")
         self.expect("both --label missing", 1, [])
 
-    def test_the_summary_counts_the_cases_of_each_area(self) -> None:
+    def test_the_summary_has_one_unit_and_names_what_is_left_out(self) -> None:
         self.write("tests/server/wal/CMakeLists.txt", r"""
             add_test(NAME wal COMMAND printf "[       OK ] A.%s\\n" a b c)
             add_test(NAME wal.broken COMMAND false)
@@ -106,7 +118,10 @@ class RunnerTest(unittest.TestCase):
         self.write("CMakeLists.txt", PROJECT + "add_subdirectory(tests/server/wal)")
         self.write("build/prepare", "cmake build/release")
         self.expect("default", 1, ["model", "unit"])
-        self.assertRegex(self.output, r"the WAL.* 3 passed, 1 FAILED\n +Other +2 passed\n")
+        self.assertRegex(self.output, r"(?s)the WAL.* 1 passed, 1 FAILED\n +Other +2 passed\n.*disasters.*failed out of 4")
+        self.expect("both", 1, ["lint", "model", "seeds", "setup", "unit"])
+        self.assertNotIn("disasters", self.output)
+        self.assertIn("sanitizers", self.output)
 
     def test_skips_are_named_and_fail_only_a_privileged_ci(self) -> None:
         self.write("build/unit", GTEST_SKIP)
@@ -137,7 +152,7 @@ class RunnerTest(unittest.TestCase):
         self.write("build/server.a.one", GTEST_SKIP)
         self.expect("slow release", 1, GATE)
         self.expect("slow release --list", 0, [])
-        self.assertRegex(self.output, r"(?s)e2e.docs +5 +yes +passed.*1 of 3 parts.* 7 of 8 minutes")
+        self.assertRegex(self.output, r"(?s)e2e.docs +5 +gate +passed.*1 of 3 parts.* 7 of 8 minutes")
         self.write("build/e2e.code", "")
         self.write("build/server.a.one", "")
         self.expect("slow release", 0, ["e2e.code", "server.a.one", "setup"])
@@ -160,7 +175,8 @@ class RunnerTest(unittest.TestCase):
     def test_a_change_invalidates_the_parts_that_depend_on_it(self) -> None:
         self.expect("slow release", 0, GATE)
         self.write("gate.log", "not a source")
-        self.write("server/a.cc", "old\n")
+        self.write("server/a.cc", "old\n// a comment\n")
+        self.write("tests/server/raft/network.h", "new")
         self.expect("slow release", 0, [])
         self.write("docs/other.md", "new")
         self.expect("slow release", 0, [])
@@ -176,17 +192,17 @@ class RunnerTest(unittest.TestCase):
     def test_a_change_to_one_test_invalidates_only_the_parts_that_run_it(self) -> None:
         self.expect("slow release", 0, GATE)
         self.write("tests/sanitizers/tsan.supp", "new")
-        self.write("tests/e2e/cases/code.sh", "new")
+        self.write("tests/e2e/cases/code.sh", "$QUORATE_BIN/checker")
+        self.expect("slow release", 0, ["e2e.code", "setup"])
+        self.write("tests/e2e/checker.cc", "new")
         self.expect("slow release", 0, ["e2e.code", "setup"])
         self.write("tests/e2e/lib.sh", "new")
         self.expect("slow release", 0, ["e2e.code", "e2e.docs", "setup"])
 
-    def test_another_build_option_or_command_invalidates_a_pass(self) -> None:
+    def test_another_command_invalidates_a_pass(self) -> None:
         self.expect("slow release", 0, GATE)
         self.write("build/prepare", "cmake build/release")
         self.expect("slow release", 0, [])
-        self.write("build/prepare", "cmake build/release -DCMAKE_CXX_FLAGS=-O0")
-        self.expect("slow release", 0, GATE)
         self.write("build/prepare", "sed -i 's/\"docs\"/\"docs\" \"--quick\"/' build/release/CTestTestfile.cmake")
         self.expect("slow release", 0, ["e2e.docs", "setup"])
 
@@ -233,6 +249,44 @@ class RunnerTest(unittest.TestCase):
         self.expect("slow release", 0, ["e2e.code", "setup"])
         self.expect("slow e2e.code", 1, ["e2e.code", "setup"])  # with the new seed
 
+    def test_a_fixed_seed_needs_a_fresh_base_and_a_named_test(self) -> None:
+        self.write("tests/tiers/slow.txt", SEEDED)
+        seed = 7 ** 9  # this file is one of the project's tests, so it must not have the digits
+        self.write("build/seeded", f"echo replay: QUORATE_SEED={seed}; exit 1")
+        self.expect("slow release", 1, ["seeded"])
+        self.write("build/seeded", '[ "$QUORATE_SEED_BASE" = 42 ]')  # a fix that fits only that base
+        self.expect("slow release", 1, ["seeded", "seeded"])
+        self.write("build/seeded", "echo $QUORATE_SEED_BASE >>build/bases")
+        self.expect("slow release", 1, ["seeded", "seeded"])
+        self.assertEqual(len({"42", *(self.root / "build/bases").read_text().split()}), 3)
+        self.assertIn(f"seed {seed} has failed", self.output)
+        self.write("tests/operator/seeds_test.cc", f"TEST(SeedsTest, AnOldFault) {{ Run({seed}); }}")
+        self.expect("slow release", 0, [])
+
+    def test_the_nightly_tier_runs_once_for_a_version(self) -> None:
+        self.write("build/sweep", "exit 77")
+        self.expect("slow nightly", 1, ["optional", "sweep"])
+        self.write("build/sweep", "")
+        self.write("server/a.cc", "new\n")
+        self.expect("slow nightly", 0, ["sweep"])
+        self.write("server/a.cc", "newer\n")
+        self.expect("slow nightly", 0, [])
+        self.write("CMakeLists.txt", PROJECT.replace("VERSION 1.0", "VERSION 1.1"))
+        self.expect("slow nightly --shard 1/2", 0, ["optional"])
+        self.expect("slow nightly --shard 2/2", 0, ["sweep"])
+        self.expect("slow nightly --shard 3/2", 1, [])
+
+    def test_only_a_gate_that_has_passed_names_the_tested_programs(self) -> None:
+        self.use_only_the_judge()
+        tested = self.root / find_release_build() / "tested.sha256"
+        self.expect("slow judge", 0, ["judge"])
+        self.assertFalse(tested.exists())
+        self.expect("slow release", 0, [])
+        self.assertIn(hashlib.sha256(b"old\n").hexdigest() + "  bin/quorate-server\n", tested.read_text())
+        self.write("build/judge", "exit 1")
+        self.expect("slow judge", 1, ["judge"])
+        self.assertFalse(tested.exists())
+
     def test_the_evidence_of_a_failure_outlives_the_next_pass(self) -> None:
         self.use_only_the_judge()
         logs = f"{find_release_build()}/suite"
@@ -256,12 +310,13 @@ class RunnerTest(unittest.TestCase):
         self.expect("slow serv", 1, [])
 
     def test_an_edit_during_the_build_is_not_credited_even_if_undone(self) -> None:
-        self.write("build/prepare", "echo new >server/a.cc; echo old >server/a.cc")
+        self.write("tests/shared.sh", "old\n")
+        self.write("build/prepare", "echo new >tests/shared.sh; echo old >tests/shared.sh")
         self.expect("slow release", 1, GATE)
         self.assertIn("3 tests failed out of 3", self.output)
 
     def test_a_missing_test_or_a_run_without_containers_is_no_pass(self) -> None:
-        self.write("tests/tiers/slow.txt", PARTS + "missing 1 gate code 2 has no test")
+        self.write("tests/tiers/slow.txt", PARTS + "missing 1 gate code - 2 has no test")
         self.pods = "processes"
         self.expect("slow release", 1, GATE)
         self.assertIn("3 tests failed out of 4", self.output)
