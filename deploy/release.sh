@@ -11,11 +11,14 @@
 #   --plain-http         the registry has no TLS
 #   --project-url URL    the repository on GitHub, for the links of the alerts and of the krew manifest
 #   --arch LIST          architectures, separated by commas (default: amd64,arm64)
+#   --tested             fails unless the programs for amd64 are those that have passed tests/run.sh --slow release. It
+#                        does not update this machine's libraries
+#   --no-build           with --push: builds nothing, and pushes the files that an earlier run made for that registry
 #   --no-refresh         for a trial run: keeps the cached base image, and does not update this machine's libraries
 #   --output DIRECTORY   where the files go (default: dist). An earlier release in it is replaced
 #
-# Needs root on Debian 12 or 13 for amd64. It always builds with Debian 13
-# (deploy/debian13.sh). docs/operate/releases.md lists the files.
+# Building needs root on Debian 12 or 13 for amd64, and always uses Debian 13 (deploy/debian13.sh).
+# docs/operate/releases.md lists the files.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -40,7 +43,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
-REGISTRY=quorate.invalid PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist REFRESH=yes
+REGISTRY=quorate.invalid PUSH="" KEY="" PLAIN_HTTP="" PROJECT_URL="" DIST=$ROOT/dist REFRESH=yes TESTED="" NO_BUILD=""
 ARCHITECTURES=(amd64 arm64)
 
 parse() {
@@ -49,8 +52,10 @@ parse() {
       -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
       --plain-http) PLAIN_HTTP=yes; shift; continue ;;
       --no-refresh) REFRESH=""; shift; continue ;;
+      --tested) TESTED=yes; shift; continue ;;
+      --no-build) NO_BUILD=yes; shift; continue ;;
       --*=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
-      --registry | --push | --key | --project-url | --arch | --output) [ -n "${2:-}" ] || die "$1 needs a value; see $0 --help" ;;
+      --registry | --push | --key | --project-url | --arch | --output) need_value "$@" ;;
       *) die "unknown argument '$1'; see $0 --help" ;;
     esac
     case $1 in
@@ -73,7 +78,8 @@ check_arguments() {
   for arch in "${ARCHITECTURES[@]}"; do
     [[ $arch == amd64 || $arch == arm64 ]] || die "unknown architecture '$arch'; use amd64, arm64 or both"
   done
-  [[ -n $PUSH || -z $KEY$PLAIN_HTTP ]] || die "--key and --plain-http apply only to --push"
+  [[ -n $PUSH || -z $KEY$PLAIN_HTTP$NO_BUILD ]] || die "--key, --plain-http and --no-build apply only to --push"
+  [[ -z $TESTED || -z $NO_BUILD ]] || die "--tested applies to the run that builds, and not to --no-build"
   [[ -z $KEY || $KEY == *://* || -r $KEY ]] || die "the key $KEY cannot be read; create one with: cosign generate-key-pair"
   [[ -z $(ls -A "$DIST" 2>/dev/null) || -e $DIST/SHA256SUMS ]] || die "$DIST has files, but no release; choose another --output"
 }
@@ -85,16 +91,31 @@ move_into_place() {
   mv "$OUT"/* "$DIST/"
 }
 
+push_earlier_build() {
+  [ -e "$DIST/SHA256SUMS" ] || die "$DIST has no release; build one with: $0 --registry $REGISTRY"
+  (cd "$DIST" && sha256sum --check --quiet SHA256SUMS) || die "the files in $DIST have changed since they were built"
+  grep -qF " $IMAGE:$VERSION" "$DIST/install.yaml" || die "the release in $DIST was not built for $IMAGE:$VERSION"
+  command -v skopeo >/dev/null && command -v jq >/dev/null || die "skopeo or jq is missing; install them with: deploy/packages.sh release"
+  "$ROOT/deploy/local/parts.sh" tools release >/dev/null
+  WORK=$(mktemp -d)
+  trap 'rm -rf "$WORK"' EXIT
+  check_signing_key
+  push_release
+}
+
 main() {
   parse "$@"
   check_arguments
+  IMAGE=$REGISTRY/quorate
+  [ -z "$NO_BUILD" ] || { push_earlier_build; return; }
   check_system
   [ "$(debian_suite)" = trixie ] || exec "$ROOT/deploy/debian13.sh" "$ROOT/deploy/release.sh" "$@"
+  [[ -z $TESTED || -e $BUILD/tested.sha256 ]] || die "no programs have passed the gate; run: tests/run.sh --slow release"
   "$ROOT/deploy/packages.sh" build cluster release >&2
   need_go
   "$ROOT/deploy/local/parts.sh" tools release >/dev/null
   mkdir -p "$ROOT/build"
-  WORK=$(mktemp -d "$ROOT/build/dist.XXXXXX") OUT=$WORK/out IMAGE=$REGISTRY/quorate
+  WORK=$(mktemp -d "$ROOT/build/dist.XXXXXX") OUT=$WORK/out
   trap 'rm -rf "$WORK"' EXIT
   mkdir "$OUT"
   [ -z "$PUSH" ] || check_signing_key
@@ -104,6 +125,7 @@ main() {
   package_images
   package_charts
   package_plugin
+  check_tested
   (cd "$OUT" && sha256sum -- * >"$WORK/SHA256SUMS" && mv "$WORK/SHA256SUMS" .)
   move_into_place
   say "release $VERSION: $(wc -l <"$DIST/SHA256SUMS") files in $DIST"

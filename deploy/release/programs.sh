@@ -27,13 +27,19 @@ update_libraries() {
   done
 }
 
+check_tested() {
+  [ -z "$TESTED" ] || (cd "$BUILD" && sha256sum --check --quiet tested.sha256) ||
+    die "these programs are not those that passed the gate; run it again: tests/run.sh --slow release"
+}
+
 # The programs for amd64 are always built: the packages and the SBOM of a cross build take their dependencies from them.
 build_programs() {
-  if [ -n "$REFRESH" ]; then
+  if [[ -n $REFRESH && -z $TESTED ]]; then
     build build.ninja  # embedded_packages reads it
     update_libraries /var/lib/dpkg/info
   fi
   build "${PROGRAMS[@]}"
+  check_tested
   [[ " ${ARCHITECTURES[*]} " != *" arm64 "* ]] || "$ROOT/deploy/arm64.sh" "${PROGRAMS[@]}"
 }
 

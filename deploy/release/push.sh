@@ -16,14 +16,13 @@ check_signing_key() {
 }
 
 push_image() {
-  local archive arch digest
+  local archive image
   archive=oci-archive:$DIST/$(image_archive)
   quietly "pushing $IMAGE" skopeo copy --all --preserve-digests --digestfile "$WORK/digest" \
     ${PLAIN_HTTP:+--dest-tls-verify=false} "$archive" "docker://$IMAGE:$VERSION"
   sign sign --recursive "$IMAGE@$(cat "$WORK/digest")"
-  for arch in "${ARCHITECTURES[@]}"; do
-    digest=$(skopeo inspect --raw "$archive" | jq -r --arg arch "$arch" '.manifests[] | select(.platform.architecture == $arch).digest')
-    sign attest --type spdxjson --predicate "$DIST/$(sbom_file "$arch")" "$IMAGE@$digest"
+  for image in $(skopeo inspect --raw "$archive" | jq -r '.manifests[] | "\(.platform.architecture)=\(.digest)"'); do
+    sign attest --type spdxjson --predicate "$DIST/$(sbom_file "${image%=*}")" "$IMAGE@${image#*=}"
   done
   say "pushed and signed $IMAGE:$VERSION ($(cat "$WORK/digest"))"
 }

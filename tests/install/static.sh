@@ -2,7 +2,9 @@
 # static.sh: builds the static archives, and runs their programs on Debian 12 and testing with nothing installed. A member
 # takes a write, backs it up to MinIO over TLS, and another one serves the restored data. Needs root.
 #
-# Usage: tests/install/static.sh ARCHITECTURE...      arm64 runs under qemu
+# Usage: tests/install/static.sh ARCHITECTURE... | ARCHIVE...
+#
+# ARCHIVE is one that deploy/release.sh has made. arm64 runs under qemu.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -26,9 +28,10 @@ install_bare() {
 
 expect_output() {  # expect_output PATTERN COMMAND...
   local output
-  output=$("${@:2}" 2>&1) || true
+  output=$("${@:2}" 2>&1) || die "${*:2} has failed: $output"
   grep -qE -- "$1" <<<"$output" || die "${*:2}: expected /$1/, got: $output"
 }
+fails() { ! "$@"; }
 
 start_minio() {
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=s3 -addext subjectAltName=DNS:s3.test \
@@ -68,7 +71,7 @@ check_system() {
 
   serve /tmp/first
   expect_output '^OK$' client --endpoints localhost:2379 put greeting hello
-  expect_output 'certificate' bare quoratectl backup list "${store[@]}"
+  expect_output 'certificate' fails bare quoratectl backup list "${store[@]}"
   install -D -m 644 "$WORK/public.crt" "$SYSTEM/etc/pki/tls/certs/ca-bundle.crt"  # where Fedora has its CAs
   bare quoratectl backup save "${store[@]}" >/dev/null
   client snapshot save /tmp/snapshot.db >/dev/null 2>&1
@@ -95,8 +98,11 @@ fi
 "$ROOT/deploy/packages.sh" build release tests >&2
 PARTS=$("$ROOT/deploy/local/parts.sh" minio | tail -1)
 for suite in bookworm testing; do install_bare "$suite"; done
-for arch in "${@:-amd64}"; do
-  archive=$("$ROOT/deploy/static.sh" "$arch")
-  "$ROOT/tests/install/hardening.py" "${archive%/*}"/bin/*
+for archive in "${@:-amd64}"; do
+  if [ ! -f "$archive" ]; then
+    archive=$("$ROOT/deploy/static.sh" "$archive")
+    "$ROOT/tests/install/hardening.py" "${archive%/*}"/bin/*
+  fi
+  arch=$(basename "${archive##*-}" .tar.gz)
   unshare --mount --net --pid --fork --mount-proc "$0" --inside "$PARTS" "$arch" "$archive"
 done

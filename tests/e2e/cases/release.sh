@@ -24,8 +24,11 @@ printf 'server = "http://%s"\n[host."http://%s"]\n' "$REGISTRY" "$REGISTRY" >"$s
 export COSIGN_PASSWORD=test
 "$PARTS/cosign" generate-key-pair 2>/dev/null
 "$PARTS/cosign" generate-key-pair --output-key-prefix other 2>/dev/null
-GOMAXPROCS=$(nproc) "$ROOT/deploy/release.sh" --push "$REGISTRY/etcd" --plain-http --key cosign.key --output "$DIST" \
+GOMAXPROCS=$(nproc) "$ROOT/deploy/release.sh" --registry "$REGISTRY/etcd" --output "$DIST" \
   --project-url https://example.com/quorate --no-refresh  # other tests use this machine's libraries and build directory
+push() { "$ROOT/deploy/release.sh" --push "$1" --no-build --plain-http --key cosign.key --output "$DIST"; }
+refuses "a push to another registry" 'was not built for' push "$REGISTRY/other"
+push "$REGISTRY/etcd"
 
 tell "--- signatures, checksums and SBOM"
 IMAGE=$REGISTRY/etcd/quorate:$VERSION
