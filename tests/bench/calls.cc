@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <future>
 #include <memory>
+#include <random>
 #include <sstream>
 #include <string>
 #include <utility>
@@ -17,7 +18,6 @@
 #include "foundation/etcdclient/pipeline.h"
 #include "foundation/io/real_clock.h"
 #include "tests/bench/connect.h"
-#include "tests/bench/kube_workload.h"
 #include "tests/bench/probes.h"
 #include "tests/bench/requests.h"
 #include "tests/bench/watchers.h"
@@ -57,12 +57,19 @@ std::string ExpandNumber(std::string text, std::uint64_t n) {
   return ReplaceAll(std::move(text), "$hex", hex.str());
 }
 
+// Field names with random numbers between them.
+std::string MakeValue(std::uint64_t n, std::size_t bytes) {
+  std::mt19937_64 random(n);
+  std::string value;
+  while (value.size() < bytes) value += "lastTransitionTime:" + std::to_string(random()) + ",";
+  value.resize(bytes);
+  return value;
+}
+
 class CallSequences {
  public:
   CallSequences(const Flags& flags, etcdclient::Pipeline& pipeline)
-      : flags_(flags),
-        pipeline_(pipeline),
-        values_({.pod_bytes = std::max<std::size_t>(flags.value_bytes, 32)}) {}
+      : flags_(flags), pipeline_(pipeline) {}
 
   // A sequence ends at its first failure.
   Result<nlohmann::json> Run() {
@@ -107,15 +114,11 @@ class CallSequences {
   std::string Expand(std::string text, std::uint64_t n) const {
     text = ExpandNumber(std::move(text), n);
     if (text.find("$value") == std::string::npos) return text;
-    std::string value = values_.Value(Resource::kPod, n, 0).substr(0, flags_.value_bytes);
-    std::ranges::replace_if(
-        value, [](char c) { return c < '#' || c == '\\' || c > '~'; }, '.');
-    return ReplaceAll(std::move(text), "$value", value);
+    return ReplaceAll(std::move(text), "$value", MakeValue(n, flags_.value_bytes));
   }
 
   const Flags& flags_;
   etcdclient::Pipeline& pipeline_;
-  const KubeWorkload values_;
   std::vector<CallTemplate> calls_;
 };
 

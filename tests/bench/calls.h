@@ -6,7 +6,7 @@
 // sequence i, the number n is flags.first + i * flags.step. These words are replaced:
 //
 //   $n      n in decimal           $key    n in decimal, padded to 8 digits
-//   $hex    n in hexadecimal       $value  flags.value_bytes of text that compresses like a pod
+//   $hex    n in hexadecimal       $value  flags.value_bytes of text that compresses to about half
 //
 // If flags.user contains one of the number words, each sequence logs in as its own user, one after
 // the other.

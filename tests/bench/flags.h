@@ -3,11 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
-
-#include "tests/bench/kube_workload.h"
 
 namespace quorate::bench {
 
@@ -36,13 +33,6 @@ struct Flags {
 
   int pid = 0;       // failover: who is killed
   double after = 1;  // seconds of load before that
-
-  KubeOptions kube;
-  std::string state_file;            // the mod revisions of the objects; "": none
-  std::optional<double> compact_at;  // seconds into the steady mix; absent: its middle
-  std::int64_t page = 500;           // keys in a page of a list; 0: no limit
-  bool keys_only = false;
-  bool count_only = false;
 
   std::vector<std::string> requests;  // call: see calls.h
   std::uint64_t first = 1;

@@ -3,7 +3,6 @@
 //   quorate-bench put --endpoints 127.0.0.1:2379 --depth 64 --conns 8 --seconds 10
 //   quorate-bench get --serializable ...      quorate-bench put --rate 2000 ...
 //   quorate-bench watch --streams 20 --watchers 500 --total 50
-//   quorate-bench kube-load --state FILE && quorate-bench kube-steady --state FILE --seconds 40
 #include <CLI/CLI.hpp>
 #include <chrono>
 #include <iostream>
@@ -17,7 +16,6 @@
 #include "tests/bench/failover.h"
 #include "tests/bench/fan_out.h"
 #include "tests/bench/flags.h"
-#include "tests/bench/kube_commands.h"
 #include "tests/bench/load.h"
 
 namespace quorate::bench {
@@ -44,46 +42,6 @@ void AddOptions(CLI::App& app, Flags& flags) {
   app.add_option("--val-size", flags.value_bytes, "bytes (256)");
   app.add_flag("--random-values", flags.random_values, "put values that cannot be compressed");
   app.add_flag("--json", flags.json, "print one line of JSON");
-}
-
-void AddWorkloadOptions(CLI::App& command, Flags& flags) {
-  KubeOptions& kube = flags.kube;
-  const auto add = [&](const char* name, auto& value, const char* help, double min, double max) {
-    command.add_option(name, value, help)->capture_default_str()->check(CLI::Range(min, max));
-  };
-  command.add_option("--seed", kube.seed, "decides the keys, the values and the requests (1)");
-  add("--pods", kube.pods, "number of pods", 1, 1e9);
-  add("--nodes", kube.nodes, "number of node leases", 1, 1e9);
-  add("--namespace-pods", kube.pods_per_namespace, "pods per namespace", 1, 1e9);
-  add("--pod-size", kube.pod_bytes, "bytes", 32, 1e6);
-  add("--lease-size", kube.node_lease_bytes, "bytes", 32, 1e6);
-  add("--event-size", kube.event_bytes, "bytes", 32, 1e6);
-  add("--unique-percent", kube.unique_percent, "share of random IDs in a value", 0, 100);
-  add("--writes", kube.writes_per_second, "writes per second", 0.01, 1e6);
-  add("--gets", kube.gets_per_second, "linearizable gets of a pod per second", 0, 1e6);
-  add("--lists", kube.lists_per_second, "lists of one page of a namespace per second", 0, 1e6);
-  add("--key-lists", kube.key_lists_per_second, "keys-only lists of all events per second", 0, 1e6);
-  add("--pod-percent", kube.pod_percent, "share of the writes that go to pods", 0, 100);
-  add("--churn-percent", kube.churn_percent, "share of the pod writes that create or delete a pod",
-      0, 100);
-  add("--lease-percent", kube.node_lease_percent,
-      "share of the writes that renew a node lease; the rest create events", 0, 100);
-  add("--page", flags.page, "keys per page of a list; 0 means no limit", 0, 1e9);
-  command.add_option("--state", flags.state_file,
-                     "file that carries the mod revisions from kube-load to kube-steady");
-}
-
-void AddKubeCommands(CLI::App& app, Flags& flags) {
-  CLI::App* load = app.add_subcommand("kube-load", "Creates the pods and leases of a Kubernetes");
-  CLI::App* steady =
-      app.add_subcommand("kube-steady", "The requests and watches of kube-apiserver (open loop)");
-  CLI::App* list = app.add_subcommand("kube-list", "Lists all pods, --total times");
-  for (CLI::App* command : {load, steady, list}) AddWorkloadOptions(*command, flags);
-  steady->add_option_function<double>(
-      "--compact-at", [&flags](double seconds) { flags.compact_at = seconds; },
-      "seconds until the compaction (half of --seconds)");
-  list->add_flag("--keys-only", flags.keys_only, "read the keys without their values");
-  list->add_flag("--count-only", flags.count_only, "read only the number of keys");
 }
 
 void AddCallCommand(CLI::App& app, Flags& flags) {
@@ -166,7 +124,6 @@ int Main(int argc, char** argv) {
   failover->add_option("--pid", flags.pid, "the process that gets SIGKILL")->required();
   failover->add_option("--after", flags.after, "seconds of load before the kill (1)");
   app.add_subcommand("snapshot", "Fetches one snapshot and discards it");
-  AddKubeCommands(app, flags);
   AddCallCommand(app, flags);
   CLI11_PARSE(app, argc, argv);
   const std::string command = app.get_subcommands()[0]->get_name();
@@ -179,13 +136,7 @@ int Main(int argc, char** argv) {
   if (flags.depth == 0 || flags.connections < 1) {
     return Fail({Code::kInvalidArgument, "--depth and --conns must be at least 1"});
   }
-  if (flags.kube.pod_percent + flags.kube.node_lease_percent > 100) {
-    return Fail({Code::kInvalidArgument, "--pod-percent plus --lease-percent exceeds 100"});
-  }
-  if ((command == "kube-list" || command == "call") && flags.total == 0) flags.total = 1;
-  if (command == "kube-load") return Report(flags, RunKubeLoad(flags));
-  if (command == "kube-steady") return Report(flags, RunKubeSteady(flags));
-  if (command == "kube-list") return Report(flags, RunKubeList(flags));
+  if (command == "call" && flags.total == 0) flags.total = 1;
   if (command == "call") return Report(flags, RunCalls(flags));
   if (command == "failover" && flags.rate <= 0) flags.rate = 100;
   if (command == "watch" && flags.total == 0) flags.total = 100;

@@ -69,8 +69,8 @@ client() {
     --key="$CLIENT/tls.key" "$@"
 }
 bench() {
-  "$QUORATE_BIN/quorate-bench" "$@" --endpoints "$(look services/orders-client .spec.clusterIP):2379" --cacert "$CLIENT/ca.crt" \
-    --cert "$CLIENT/tls.crt" --key "$CLIENT/tls.key" --conns 1 --pods $((MEGABYTES * 1000 / 3)) --pod-size 2700 --nodes 10 >/dev/null ||
+  "$("$ROOT/tests/bench/kube/build")" "$@" --endpoints "$(look services/orders-client .spec.clusterIP):2379" --cacert "$CLIENT/ca.crt" \
+    --cert "$CLIENT/tls.crt" --key "$CLIENT/tls.key" --pods $((MEGABYTES * 1000 / 3)) --pod-size 2700 --nodes 10 >/dev/null ||
     fail "$1 failed"
 }
 
@@ -102,7 +102,7 @@ YAML
   wait_ready orders 3
   kn wait etcdusers --all --for=condition=Ready --timeout=3m >/dev/null
   CLIENT=$(certificates writer)
-  bench kube-load --depth 64
+  bench load --depth 64
   start_journal old orders "$CLIENT"
   wait_writes old
   apply_backup loaded orders offsite 30m

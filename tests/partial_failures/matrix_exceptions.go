@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// An exception allows one loss that happens by chance on both servers. docs/internals/client-matrix.md lists each.
+// An exception allows one loss that happens by chance on both servers. client-matrix.md lists each.
 type exception struct {
 	fault, cell string // regular expressions for the whole name
 	asset       asset

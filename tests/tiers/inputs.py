@@ -16,7 +16,7 @@ from snapshot import Snapshot
 COMPILED = ("*.cc", "*.h", "*.proto", "*.cmake", "*.cmake.in", "*CMakeLists.txt", "CMakePresets.json", ".clang-*")
 # What the parts of each scope do NOT depend on, unless it is one of their own files (references.py). The data and scripts
 # of a new directory therefore count for every part.
-DOCS = ("docs/*", "*.md")
+DOCS = ("docs/*", "*.md", "tests/bench/results/*")
 SINGLE_TESTS = ("deploy/arm64.sh", "deploy/release*", "tests/bench/*.py", "tests/bench/compare", "tests/clients/*",
                 "tests/conformance/suite/*", "tests/docs/*", "tests/e2e/cases/*", "tests/fuzz/*", "tests/helm/*",
                 "tests/install/*", "tests/partial_failures/*", "tests/release/*", "tests/sanitizers/*",

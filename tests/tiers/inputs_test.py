@@ -47,7 +47,7 @@ class InputsTest(unittest.TestCase):
         }.items():
             self.assertEqual(self.find_dependents(path), parts, path)
         self.assertIn("storage_faults.sample", self.find_dependents("tests/server/app/scripts/members.py"))
-        self.assertIn("e2e.move", self.find_dependents("build/release/bin/quorate-bench"))
+        self.assertIn("e2e.move", self.find_dependents("build/release/bin/quorate-checker"))
 
     def test_a_case_depends_on_each_page_that_it_follows(self) -> None:
         followed = [(f"e2e.{case.stem}", f"docs/{page}.md") for case in ROOT.glob("tests/e2e/cases/*.sh")

@@ -36,6 +36,7 @@ build "$target"
 phase "Go programs"
 [ "$tier" = default ] || "$ROOT/deploy/plugin.sh"
 [[ $tier == extended || $tier == slow ]] || "$ROOT/tests/partial_failures/build" rolling >/dev/null
+[ "$tier" != slow ] || "$ROOT/tests/bench/kube/build" >/dev/null
 for name in "${neighbours[@]}"; do "$ROOT/tests/neighbours/build.sh" "$name" >/dev/null; done
 phase "Kubernetes and other programs"
 finish_parts

@@ -45,7 +45,7 @@ class References:
         directory = os.path.dirname(path)
         if not path.startswith("tests/") or path.endswith(".cc") or COLLECTIONS.fullmatch(directory):
             return set()
-        return {file for file in self.files if file.startswith(f"{directory}/") and not file.endswith(".md")}
+        return {file for file in self.files if file.startswith(f"{directory}/") and not re.search(r"\.md$|/results/", file)}
 
     def find_named(self, path: str) -> set[str]:
         try:

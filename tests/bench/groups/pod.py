@@ -111,7 +111,7 @@ def list_beside_puts(client: KubeClient, volume: Volume) -> Values:
         cpu, threads, (reads, read_bytes) = member.cpu_us(), member.cpu_us_by_thread(), volume.reads()
         out: Values = {"seconds": limit}
         with MachineLoad() as load, contextlib.suppress(TimedOut):
-            out["seconds"] = bench_end(client.start("kube-list", "--page", PAGE), timeout=limit)["seconds"]
+            out["seconds"] = bench_end(client.start("list", "--page", PAGE), timeout=limit)["seconds"]
         cpu, threads = member.cpu_us() - cpu, member.cpu_us_by_thread() - threads
         totals = {"cpu": cpu / 1e6, "reads": volume.reads()[0] - reads,
                   "read_mb": (volume.reads()[1] - read_bytes) / 1e6}

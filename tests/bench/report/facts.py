@@ -13,7 +13,7 @@ def read_field(path: str, name: str) -> str:
 
 def find_commit() -> str:
     """The page changes from one table to the next, so this is the last commit that changed code."""
-    code = ("--", ".", ":!docs", ":!*.md")
+    code = ("--", ".", ":!docs", ":!*.md", ":!tests/bench/results")
     try:
         changed = run("git", "-C", ROOT, "status", "--porcelain", "--untracked-files=no", *code)
         return run("git", "-C", ROOT, "log", "-1", "--format=%h", *code).decode().strip() + ("-dirty" if changed else "")

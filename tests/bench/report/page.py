@@ -1,9 +1,10 @@
 """Writes a group's results into its section of a Markdown page, and its chart next to the page."""
+import json
 import pathlib
 import re
 from collections.abc import Sequence
 
-from members import Failed
+from members import ROOT, Failed
 
 from report.chart import chart
 from report.results import Result
@@ -51,6 +52,17 @@ def describe(command: str, facts: dict[str, str]) -> list[str]:
 def replace(page: pathlib.Path, section: str, lines: Sequence[str]) -> None:
     head, tail = split(page, section)
     page.write_text("\n".join([head, *lines, tail]))
+
+
+def find_raw_values(section: str) -> pathlib.Path:
+    return ROOT / f"tests/bench/results/{section.replace(' ', '-')}.json"
+
+
+def keep_raw_values(section: str, run: object) -> None:
+    """The file always belongs to the manual's table. Earlier runs are in git."""
+    file = find_raw_values(section)
+    file.parent.mkdir(exist_ok=True)
+    file.write_text(json.dumps(run, indent=1) + "\n")
 
 
 def write_section(page: pathlib.Path, section: str, command: str, facts: dict[str, str],

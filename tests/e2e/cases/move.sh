@@ -25,7 +25,7 @@ serves() {
   wait_writes "${*: -1}"
   expect_served client
   expect_turns "$@"
-  bench kube-list --count-only --total 1
+  bench list --count-only --total 1
   kn wait etcdusers --all --for=condition=Ready --timeout=3m >/dev/null
   expect_equal "the password in the Secret" "$password" "$(secret_value app-connection password)"
   expect_match "the lease" 'remaining\([0-9]+s\).*/lock' "$(client --user "app:$password" lease timetolive "$lease" --keys)"

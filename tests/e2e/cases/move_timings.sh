@@ -35,7 +35,7 @@ MOVE_PID=""
 wait_writes new
 expect_served client
 expect_turns old new
-bench kube-list --count-only --total 1
+bench list --count-only --total 1
 
 closed=$(write_times old | tail -1)
 echo "$closed|**The source acknowledges its last write**

@@ -12,8 +12,8 @@ tidy_up() { stop_clock; [ -z "$PLUGIN_PID" ] || kill "$PLUGIN_PID" 2>/dev/null |
 bench() {  # bench CLUSTER COMMAND FLAG...
   local folder url
   folder=$(certificates "$1") url=$(service_url "$1")
-  "$QUORATE_BIN/quorate-bench" "${@:2}" --endpoints "${url#https://}" --cacert "$folder/ca.crt" --cert "$folder/tls.crt" \
-    --key "$folder/tls.key" --conns 1 --pods "$PODS" --pod-size 2700 --nodes 10 >/dev/null || fail "$2 on $1 failed"
+  "$("$ROOT/tests/bench/kube/build")" "${@:2}" --endpoints "${url#https://}" --cacert "$folder/ca.crt" --cert "$folder/tls.crt" \
+    --key "$folder/tls.key" --pods "$PODS" --pod-size 2700 --nodes 10 >/dev/null || fail "$2 on $1 failed"
 }
 
 begin() { KIND=$1 BEGIN=$(now_ms); LAST=$BEGIN; }
@@ -44,7 +44,7 @@ member_phases() {
   phase "its data directory is written" has_restored "$1"
   phase "**the first write succeeds**" accepts_write "$1"
   phase "**three members are ready**" is_ready "$1" 3
-  bench "$1" kube-list --count-only --total 1
+  bench "$1" list --count-only --total 1
 }
 
 start_minio
@@ -53,7 +53,7 @@ kn create secret generic backup-keys --from-literal=key="$(openssl rand -base64 
 kn patch etcdbackupstore offsite --type=merge -p '{"spec": {"encryption": {"secretRef": {"name": "backup-keys"}, "key": "key"}}}' >/dev/null
 apply_cluster orders 1 "$SPEC"
 wait_ready orders 1
-bench orders kube-load --depth 256
+bench orders load --depth 256
 scale orders 3
 wait_ready orders 3
 
