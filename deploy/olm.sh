@@ -28,7 +28,11 @@ cp "$ROOT/deploy/olm/csv.tpl" "$WORK/chart/templates/csv.yaml"
   --set userIDs=auto ${2:+--set image.repository="$2"} | sed '/^# Source: /d; /helm.sh\/chart: /d; /managed-by: Helm/d' \
   >"$OUT/manifests/quorate-operator.clusterserviceversion.yaml"
 # A bundle cannot adapt to its platform, and on OpenShift "etcd" must keep meaning OpenShift's own kind.
-for crd in "$ROOT"/crds/etcd*.yaml; do sed '/^      - etcd$/d' "$crd" >"$OUT/manifests/${crd##*/}"; done
+# OLM v1 refuses an upgrade that adds a rule to an existing field. The operator makes the check of continueFrom too.
+for crd in "$ROOT"/crds/etcd*.yaml; do
+  sed '/^      - etcd$/d' "$crd" |
+    sed -zE 's/ +- rule: >-\n +!has\(self\.continueFrom\)[^\n]*\n[^\n]*\n +message: [^\n]*\n//' >"$OUT/manifests/${crd##*/}"
+done
 
 labels=(
   'operators.operatorframework.io.bundle.mediatype.v1=registry+v1'

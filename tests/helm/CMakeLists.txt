@@ -14,5 +14,8 @@ set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOU
 add_test(NAME helm.released_values COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/released_values.py)
 set_tests_properties(helm.released_values PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 20 SKIP_RETURN_CODE 77)
 
+add_test(NAME helm.olm_upgrade COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/olm_upgrade.py)
+set_tests_properties(helm.olm_upgrade PROPERTIES LABELS "unit;extended" TIMEOUT 120)
+
 add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -buildvcs=false -trimpath -gcflags=all=-dwarf=false ./...)
 set_tests_properties(plugin PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 40 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

@@ -2,7 +2,7 @@
 #
 # releases, inputs and changes are regular expressions. An input is template:NAME (no API server, as under Argo CD),
 # upgrade:NAME (helm upgrade --reuse-values) or kustomize:NAME. OLD and NEW stand for the two versions.
-# A difference that changes a running cluster needs a required step in docs/operate/upgrading.md.
+# A difference that changes a running cluster needs a required step in docs/operate/release-notes.md.
 
 - why: The version follows the chart, unless the values set it.
   releases: '0\.\d'

@@ -1171,7 +1171,7 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Requires clients to authenticate. TLS must be enabled.
+                      description: Requires clients to authenticate. Without TLS, this needs useRootPassword.
                       default: false
                     clientCertificate:
                       title: ClientCertificatePolicy
@@ -1553,7 +1553,7 @@ spec:
                       type: string
                       description: >-
                         What happens when the database reaches its quota and rejects writes (alarm NOSPACE). Auto
-                        compacts the history up to one minute ago and disarms the alarm once there is space. Manual
+                        compacts all but the most recent history, and disarms the alarm once there is space. Manual
                         leaves that to you. "Off" is the same as Manual and must be quoted. Defaults to Auto, or to
                         Manual in clusters that keep all history by default (see status.defaults).
                       enum:
