@@ -112,6 +112,14 @@ list_linked_packages() {
   fi
 }
 
+# No test has run on a fresh base image.
+check_programs() {
+  local container
+  container=$(buildah_here from "${LIMITS[@]}" --pull-never --arch "$ARCH" "$TAG")
+  logged "starting the image's programs" buildah_here run "$container" sh -ec \
+    'quorate-server --version; quoratectl version; quorate-operator --version'
+}
+
 build() {
   local key
   key=$(cat "$ROOT/Dockerfile" "${PROGRAMS[@]/#/$BIN/}" | sha256sum | cut -d' ' -f1)-$TAG
@@ -123,6 +131,7 @@ build() {
   make_base
   logged "building the image" buildah_here bud --arch "$ARCH" --pull-never --layers --target prebuilt --build-arg BIN=bin \
     "${LIMITS[@]}" --build-arg "BASE=$BASE" -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
+  [ -z "$FRESH" ] || check_programs
   rm -f "$OUTPUT" "$OUTPUT.key"
   logged "writing the image archive" buildah_here push "$TAG" "docker-archive:$OUTPUT:$TAG"
   buildah_here rmi --prune --force >/dev/null 2>&1 || true  # last time's image; layers of this one stay

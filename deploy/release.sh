@@ -11,8 +11,8 @@
 #   --plain-http         the registry has no TLS
 #   --project-url URL    the repository on GitHub, for the links of the alerts and of the krew manifest
 #   --arch LIST          architectures, separated by commas (default: amd64,arm64)
-#   --tested             fails unless the programs for amd64 are those that have passed tests/run.sh --slow release. It
-#                        does not update this machine's libraries
+#   --tested             fails unless the programs for amd64, the charts and the plugin are those that have passed
+#                        tests/run.sh --slow release, and the libraries need no update
 #   --no-build           with --push: builds nothing, and pushes the files that an earlier run made for that registry
 #   --no-refresh         for a trial run: keeps the cached base image, and does not update this machine's libraries
 #   --output DIRECTORY   where the files go (default: dist). An earlier release in it is replaced

@@ -83,6 +83,8 @@ parse() {
   if [ "$TIER" = slow ]; then
     [ ${#OPTIONS[@]} = 0 ] || die "--slow takes names of parts, not ${OPTIONS[0]%%=*}; see $0 --slow --list"
     check_parts "${SLOW_PARTS[@]}"
+    [[ ${SHARD[1]:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ && ${BASH_REMATCH[1]} -le ${BASH_REMATCH[2]} ]] ||
+      die "--shard ${SHARD[1]}: expected K/N, such as 1/4"
   elif [[ -n $LIST || ${#SLOW_PARTS[@]} -gt 0 || ${#SHARD[@]} -gt 0 ]]; then
     die "--list, --shard and the names of parts are only valid with --slow; see $0 --help"
   elif [[ " ${OPTIONS[*]:-} " == *" --label=fuzz "* ]]; then
@@ -124,6 +126,7 @@ choose_pods /etc/os-release
 bypass_proxy localhost,127.0.0.1
 choose_seed
 check_space
+export QUORATE_CHECK_SPACE=no  # the tests run the quickstart, which must not refuse after the build
 install_packages
 need_go
 exec "${RUNNER[@]}" "$TIER" "${SLOW_PARTS[@]}" "${SHARD[@]}" "${OPTIONS[@]}" --jobs "$(test_jobs)" --e2e-jobs "$(e2e_jobs)"

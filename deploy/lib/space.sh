@@ -13,6 +13,7 @@ existing_ancestor() {
 need_space() {
   local -A needed=() free=() directories=()
   local used available mount missing
+  [ "${QUORATE_CHECK_SPACE:-}" != no ] || return 0
   while [ $# -gt 0 ]; do
     used=$(du -smxH "$1" 2>/dev/null | cut -f1) || true
     missing=$(($2 - ${used:-0}))
@@ -28,6 +29,7 @@ need_space() {
   done
   for mount in "${!needed[@]}"; do
     ((free[$mount] >= needed[$mount])) || die "not enough disk space: ${directories[$mount]} will need about ${needed[$mount]} MB" \
-      "more, but $mount has ${free[$mount]} MB free. Make room, or move the cache (QUORATE_CACHE) or the state (QUORATE_STATE)"
+      "more, but $mount has ${free[$mount]} MB free. Make room, or move the cache (QUORATE_CACHE) or the state (QUORATE_STATE)." \
+      "QUORATE_CHECK_SPACE=no skips this check"
   done
 }

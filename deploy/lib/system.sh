@@ -81,7 +81,7 @@ choose_pods() {
 state_root() {
   local parent=/var/lib
   ((EUID == 0)) || parent=${XDG_STATE_HOME:-$HOME/.local/state}
-  echo "${QUORATE_STATE:-$parent/quorate-local}"
+  realpath -m "${QUORATE_STATE:-$parent/quorate-local}"  # as the table of mounts has it
 }
 
 check_cluster_name() {

@@ -149,7 +149,7 @@ remove_state() {
   local begin
   mv "$STATE" "$STATE_ROOT/.removing-$$-$RANDOM" || die "$STATE could not be removed; look for remaining mounts: grep $STATE /proc/mounts"
   rm -f "$STATE_ROOT/.$NAME.lock"
-  setsid rm -rf "$STATE_ROOT"/.removing-* </dev/null >/dev/null 2>&1 8>&- 9>&- &
+  setsid rm -rf --one-file-system "$STATE_ROOT"/.removing-* </dev/null >/dev/null 2>&1 8>&- 9>&- &
   begin=$(now_ms)
   while kill -0 $! 2>/dev/null; do
     (($(now_ms) - begin < 4000)) || { say "cluster '$NAME': its files are still being deleted, in the background"; break; }

@@ -12,11 +12,13 @@ quietly() {
 
 build_directory() { if [ "$1" = amd64 ]; then echo "$ROOT/build/release"; else echo "$ROOT/build/$1"; fi; }
 
+list_libraries() { "$ROOT/deploy/packages.sh" --libraries && embedded_packages; }
+
 # update_libraries DPKG_INFO_DIRECTORY: installs Debian's updates of the libraries, and deletes what was compiled before the
 # last one. ninja would keep that, because an installed file has the time at which its package was built.
 update_libraries() {
   local packages package installed
-  mapfile -t packages < <("$ROOT/deploy/packages.sh" --libraries && embedded_packages)
+  mapfile -t packages < <(list_libraries)
   say "updating the libraries"
   quietly "apt-get update" apt-get update --error-on=any
   DEBIAN_FRONTEND=noninteractive quietly "updating the libraries" apt-get install -y --only-upgrade "${packages[@]}"
@@ -28,15 +30,27 @@ update_libraries() {
 }
 
 check_tested() {
-  [ -z "$TESTED" ] || (cd "$BUILD" && sha256sum --check --quiet tested.sha256) ||
-    die "these programs are not those that passed the gate; run it again: tests/run.sh --slow release"
+  [ -n "$TESTED" ] || return 0
+  if ! (cd "$BUILD" && sha256sum --check --quiet tested.sha256) ||
+    find "$ROOT"/{crds,deploy/manifests,helm,plugin} -type f | grep -vxFf <(cut -c67- "$BUILD/tested.sha256") >&2; then
+    die "these files are not those that passed the gate; run it again: tests/run.sh --slow release"
+  fi
+}
+
+# An update would change the programs that have passed, so it must come before the gate.
+refuse_old_libraries() {
+  local packages outdated
+  mapfile -t packages < <(list_libraries)
+  quietly "apt-get update" apt-get update --error-on=any
+  outdated=$(apt-get install --simulate --only-upgrade "${packages[@]}" | awk '$1 == "Inst" {print $2}' | paste -sd' ')
+  [ -z "$outdated" ] || die "Debian has updated $outdated. Run $0 without --tested, which installs the updates, and then the gate"
 }
 
 # The programs for amd64 are always built: the packages and the SBOM of a cross build take their dependencies from them.
 build_programs() {
-  if [[ -n $REFRESH && -z $TESTED ]]; then
+  if [ -n "$REFRESH" ]; then
     build build.ninja  # embedded_packages reads it
-    update_libraries /var/lib/dpkg/info
+    if [ -n "$TESTED" ]; then refuse_old_libraries; else update_libraries /var/lib/dpkg/info; fi
   fi
   build "${PROGRAMS[@]}"
   check_tested

@@ -93,9 +93,9 @@ setup_processes() {
   "$CLUSTER" load-program quorate.dev/test-minio:1 "$PARTS/minio" --name $STAGE
 }
 
-# Without the settings of single network interfaces, which come and go, and the counter of PIDs.
+# The groups of settings that a kubelet, kube-proxy or a network plugin writes. Some others change by themselves.
 kernel_settings() {
-  { find /proc/sys -type f -perm -644 ! -path '*/conf/*' ! -path '*/neigh/*' ! -name ns_last_pid -exec grep -sH '' {} + || true; } | sort
+  grep -sH '' /proc/sys/{kernel/{panic*,keys/*},vm/{overcommit*,panic*},net/{bridge/*,netfilter/*{max,timeout*},ipv4/ip_forward}} | sort || true
 }
 
 setup_containers() {

@@ -45,7 +45,7 @@ refuses '--name needs a value' --name --no-tour
 refuses 'lower-case letters' --name=My_Cluster
 refuses 'a repository and a tag' --cluster current --image registry.example.com:5000/quorate
 printf '#!/bin/sh\necho header; echo /dev/full 9000 8500 500 95%% /disk\n' | install /dev/stdin df
-refuses 'not enough disk space.*/disk has 500 MB' up
+QUORATE_CHECK_SPACE='' refuses 'not enough disk space.*/disk has 500 MB' up
 rm df
 
 quickstart up && quickstart up || fail "it does not run twice"

@@ -126,6 +126,7 @@ class Inputs:
         prefixes = tuple(name for name in names if name.endswith("s_"))  # as in mutants_$name
         named = [str(path.relative_to(self.root)) for directory in BUILT for path in (self.root / directory).glob("*")
                  if (path.name in names or path.name.startswith(prefixes)) and path.is_file() and not path.is_symlink()
+                 and path.suffix != ".cmake"
                  and not path.name.startswith("kubectl")]  # the tests build the plugin, so its sources count
         return named + [f"build/release/{program}" for program in (SERVER if part.scope in ("server", "operator") else SHIPPED)]
 

@@ -279,9 +279,11 @@ class RunnerTest(unittest.TestCase):
     def test_only_a_gate_that_has_passed_names_the_tested_programs(self) -> None:
         self.use_only_the_judge()
         tested = self.root / find_release_build() / "tested.sha256"
+        self.write("helm/values.yaml", "chart")
         self.expect("slow judge", 0, ["judge"])
         self.assertFalse(tested.exists())
         self.expect("slow release", 0, [])
+        self.assertIn(f"{self.root}/helm/values.yaml\n", tested.read_text())
         self.assertIn(hashlib.sha256(b"old\n").hexdigest() + "  bin/quorate-server\n", tested.read_text())
         self.write("build/judge", "exit 1")
         self.expect("slow judge", 1, ["judge"])

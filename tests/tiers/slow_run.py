@@ -32,8 +32,9 @@ from snapshot import Snapshot, find_changes, take_snapshot
 SLOW = BUILD / "slow"
 EVIDENCE = SLOW / "evidence"
 TESTED = ROOT / find_release_build() / "tested.sha256"  # for deploy/release.sh --tested
+PACKAGED = ("Dockerfile", "crds/", "deploy/manifests/", "helm/", "plugin/")  # as in deploy/release/programs.sh
 # Variables that may shrink a test, such as QUORATE_SEED or GTEST_FILTER.
-TEST_OVERRIDE = re.compile(r"GTEST_|QUORATE_(?!(CACHE|STATE|PODS|PODS_REASON|SEED_BASE)$)")
+TEST_OVERRIDE = re.compile(r"GTEST_|QUORATE_(?!(CACHE|CHECK_SPACE|STATE|PODS|PODS_REASON|SEED_BASE)$)")
 
 
 class SlowRun:
@@ -177,7 +178,8 @@ class SlowRun:
                 self.report.fail(part.name, f"seed {unnamed[part.name]} has failed; add a test that runs it by name")
         say(self.describe(states))
         if self.is_gate and not self.report.failures:
-            write_atomically(TESTED, "".join(f"{hash_program(TESTED.parent / path)}  {path}\n" for path in SHIPPED))
+            tested = [*SHIPPED, *(str(ROOT / path) for path in sorted(sources) if path.startswith(PACKAGED))]
+            write_atomically(TESTED, "".join(f"{hash_program(TESTED.parent / path)}  {path}\n" for path in tested))
 
 
 def starts_pods(part: Part) -> bool:

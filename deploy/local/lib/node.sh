@@ -177,13 +177,15 @@ end_containers() {
   for pid in $pids; do kill -9 "$pid" 2>/dev/null || true; done
 }
 
-# unmount_below DIR: deepest first, and DIR itself last; a busy one is detached.
+# list_mounts DIR: deepest first, and DIR itself last.
+list_mounts() {
+  findmnt --list --noheadings --output TARGET | DIR=$1 awk '$0 == ENVIRON["DIR"] || index($0, ENVIRON["DIR"] "/") == 1' | sort -r
+}
+
+# unmount_below DIR: a busy mount is detached.
 unmount_below() {
-  local dir=$1 mounted
-  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep -E "^$dir(/|$)" | sort -r)
-  [ ${#mounted[@]} -eq 0 ] || umount "${mounted[@]}" 2>/dev/null || true
-  mapfile -t mounted < <(cut -d' ' -f2 /proc/self/mounts | grep -E "^$dir(/|$)" | sort -r)
-  [ ${#mounted[@]} -eq 0 ] || umount -l "${mounted[@]}" 2>/dev/null || true
+  list_mounts "$1" | xargs -rd '\n' umount 2>/dev/null || true
+  list_mounts "$1" | xargs -rd '\n' umount -l 2>/dev/null || true
 }
 
 # What a node leaves outside its own folder: the network plugins' result cache, links to pod logs, empty cgroups.

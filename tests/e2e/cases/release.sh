@@ -6,11 +6,14 @@ GOMAXPROCS=$(nproc) "$ROOT/deploy/local/parts.sh" registry release krew minio >/
 "$ROOT/deploy/packages.sh" release >&2
 # shellcheck source=../../../deploy/lib/debian.sh
 . "$ROOT/deploy/lib/debian.sh"
+QEMU=/proc/sys/fs/binfmt_misc/qemu-aarch64
+HAD_QEMU=$(cat "$QEMU" 2>/dev/null || true)
 enable_arm64_emulation  # that of release.sh ends with its mount namespace
 own_cluster release --nodes 2
 state=${KUBECONFIG%/*} subnet=$(cat "${KUBECONFIG%/*}/subnet")
 REGISTRY=10.$subnet.0.1:5000 USER_DIR=$(mktemp -d) DIST=$USER_DIR/dist
 tidy_up() {
+  [ -n "$HAD_QEMU" ] || echo -1 >"$QEMU"
   [ -z "${REGISTRY_PID:-}" ] || kill "$REGISTRY_PID"
   cd "$ROOT" && rm -rf "$USER_DIR"
 }
