@@ -32,12 +32,19 @@ def output(*command):
     return subprocess.check_output(command, text=True)
 
 
+def name_addresses(text, program):
+    """Without a PLT, arm64 code computes a function's address from a page and an offset, and objdump names only the page."""
+    names = {int(address, 16): name for address, name in re.findall(r"^(\w+) [TtWw] (\S+)", output("nm", program), re.MULTILINE)}
+    return re.sub(r"adrp\t(x\d+), (\w+) .*\n.*add\t\1, \1, #(\w+)",
+                  lambda pair: f"adrl\t<{names.get(int(pair[2], 16) + int(pair[3], 16))}>", text)
+
+
 def own_functions(program, objdump):
     """Returns the instructions of each function that other files can call, by its namespace."""
     symbols = re.findall(r"^(\w+) [Tt] (quorate(?:::[a-z_0-9]+)*)::[A-Z][\w:~\[\]]*\((?!.*(?:lambda|anonymous))", output("nm", "-C", program), re.MULTILINE)
     namespaces = {int(address, 16): namespace for address, namespace in symbols}
     bounds = [f"--start-address={min(namespaces)}", f"--stop-address={max(namespaces) + 4096}"]
-    text = output(objdump, "-d", "--no-show-raw-insn", *bounds, program)
+    text = name_addresses(output(objdump, "-d", "--no-show-raw-insn", *bounds, program), program)
     functions = defaultdict(list)
     for address, name, body in re.findall(r"^(\w+) <(.*)>:\n((?:.+\n)+)", text, re.MULTILINE):
         # The compiler calls its own clones of a function, such as NAME.cold, only directly.
