@@ -181,7 +181,7 @@ make_namespace() {
 finish() {
   local status=$?
   [ -z "$WRITER_PID" ] || kill "$WRITER_PID" 2>/dev/null || true
-  ! declare -F tidy_up >/dev/null || tidy_up  # defined by tests that create more than namespaced objects
+  ! declare -F tidy_up >/dev/null || tidy_up || status=1  # defined by tests that create more than namespaced objects
   [ "$status" = 0 ] || [ "$KUBECONFIG" = /nowhere ] || collect_logs || true
   [ -z "$PROXY_PID" ] || kill "$PROXY_PID" 2>/dev/null || true
   if [ -n "$OWN" ]; then

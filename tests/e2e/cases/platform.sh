@@ -11,11 +11,11 @@
 COUNT=${QUORATE_E2E_NAMESPACES:-20} NEXT=$(release 1) TENANTS=()
 WRITERS=()
 tidy_up() {
-  kill "${WRITERS[@]}" 2>/dev/null
+  kill "${WRITERS[@]}"
   K get etcdfleets,etcdclusters,pods -A -o wide >"$LOGS/tenants.txt"
   K -n quorate-system delete etcdfleets staging production
   K delete namespace "${TENANTS[@]}" --wait=false
-} >/dev/null 2>&1 || true
+} >/dev/null 2>&1
 page() {
   BLOCK=$1 follow operate/platform -e "s/0\.7\.1/$NEXT/; s/0\.7\.0/$VERSION/; s/canary: 5m/canary: 2s/; s/24h/15m/" \
     -e "s|etcd-backups|$BUCKET|; s|region: eu-central-1|endpoint: 'http://$S3_HOST:9000'|" \
