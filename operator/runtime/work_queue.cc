@@ -1,6 +1,7 @@
 #include "operator/runtime/work_queue.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "foundation/base/check.h"
 
@@ -22,8 +23,10 @@ void WorkQueue::AddAfter(const kube::ObjectRef& ref, std::chrono::nanoseconds de
   {
     MutexLock lock(mutex_);
     const auto due = clock_.Now() + delay;
-    const auto [it, inserted] = delayed_.emplace(ref, due);
-    if (!inserted) it->second = std::min(it->second, due);
+    io::Clock::Instant& earliest = delayed_.try_emplace(ref, due).first->second;
+    timers_.erase({earliest, ref});
+    earliest = std::min(earliest, due);
+    timers_.emplace(earliest, ref);
   }
   changed_.notify_one();
 }
@@ -54,8 +57,7 @@ std::optional<kube::ObjectRef> WorkQueue::Take(std::chrono::milliseconds patienc
     if (!ready_.empty()) break;
     const auto now = clock_.Now();
     if (now >= deadline || patience.count() <= 0) return std::nullopt;
-    auto until = deadline;
-    for (const auto& [ref, due] : delayed_) until = std::min(until, due);
+    const auto until = timers_.empty() ? deadline : std::min(deadline, timers_.begin()->first);
     changed_.wait_for(mutex_, until - now);
   }
   kube::ObjectRef ref = std::move(ready_.front());
@@ -92,9 +94,8 @@ WorkQueue::Counts WorkQueue::counts() const {
 
 std::optional<io::Clock::Instant> WorkQueue::next_due() const {
   MutexLock lock(mutex_);
-  std::optional<io::Clock::Instant> earliest;
-  for (const auto& [ref, due] : delayed_) earliest = earliest ? std::min(*earliest, due) : due;
-  return earliest;
+  if (timers_.empty()) return std::nullopt;
+  return timers_.begin()->first;
 }
 
 std::chrono::nanoseconds WorkQueue::last_wait() const {
@@ -114,14 +115,13 @@ void WorkQueue::AddLocked(const kube::ObjectRef& ref) {
 
 void WorkQueue::PromoteDue() {
   const auto now = clock_.Now();
-  for (auto it = delayed_.begin(); it != delayed_.end();) {
-    if (it->second > now) {
-      ++it;
-      continue;
-    }
-    AddLocked(it->first);
-    it = delayed_.erase(it);
+  std::vector<kube::ObjectRef> due;
+  while (!timers_.empty() && timers_.begin()->first <= now) {
+    due.push_back(std::move(timers_.extract(timers_.begin()).value().second));
+    delayed_.erase(due.back());
   }
+  std::sort(due.begin(), due.end());
+  for (const kube::ObjectRef& ref : due) AddLocked(ref);
 }
 
 }  // namespace quorate::op::runtime

@@ -14,6 +14,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "foundation/base/mutex.h"
 #include "foundation/io/clock.h"
@@ -69,6 +70,8 @@ class WorkQueue {
   std::set<kube::ObjectRef> in_work_ QUORATE_GUARDED_BY(mutex_);
   std::set<kube::ObjectRef> again_ QUORATE_GUARDED_BY(mutex_);  // added while a worker handles them
   std::map<kube::ObjectRef, io::Clock::Instant> delayed_ QUORATE_GUARDED_BY(mutex_);
+  // The same entries, by their time.
+  std::set<std::pair<io::Clock::Instant, kube::ObjectRef>> timers_ QUORATE_GUARDED_BY(mutex_);
   std::map<kube::ObjectRef, int> failures_ QUORATE_GUARDED_BY(mutex_);
   std::chrono::nanoseconds last_wait_ QUORATE_GUARDED_BY(mutex_){};
   std::uint64_t adds_ QUORATE_GUARDED_BY(mutex_) = 0;

@@ -1,22 +1,16 @@
-// BackupIndex: the cached EtcdBackups, indexed by cluster and each parsed only once.
+// BackupIndex: the cached EtcdBackups of each cluster, each parsed only once.
 //
-// Reconciling a cluster needs its backups, and there may be 1,000 clusters with 100 each. The index
-// compares the cache's list with its entries and parses only new objects. It then waits fifty times
-// as long as the refresh took before it refreshes again. So it uses at most 2% of a CPU, and with
-// very many backups it shows a change a fraction of a second late.
+// Every reconcile of a cluster needs its backups, and there may be 1,000 clusters with 100 each.
 //
-// Ownership: borrows everything.
+// Ownership: borrows the reader.
 // Thread: any.
 #pragma once
 
 #include <map>
-#include <memory>
-#include <string>
-#include <unordered_map>
+#include <optional>
 #include <vector>
 
 #include "foundation/base/mutex.h"
-#include "foundation/io/clock.h"
 #include "operator/api/backup_kinds.h"
 #include "operator/kube/reader.h"
 
@@ -24,30 +18,20 @@ namespace quorate::op::controllers::backup {
 
 class BackupIndex {
  public:
-  BackupIndex(kube::Reader& cached, const io::Clock& clock) : cached_(cached), clock_(clock) {}
+  explicit BackupIndex(kube::Reader& cached) : cached_(cached) {}
 
-  // The backups that name this cluster. Objects that cannot be parsed are left out and logged.
+  // The backups that name this cluster, by name. Objects that cannot be parsed are left out and
+  // logged.
   Result<std::vector<api::EtcdBackup>> OfCluster(const kube::ObjectRef& cluster);
+  void Forget(const kube::ObjectRef& cluster);
 
  private:
-  using Parsed = std::shared_ptr<const api::EtcdBackup>;
-  struct Entry {
-    kube::ObjectPtr object;  // held, so that its address is not reused
-    Parsed backup;           // null: it cannot be parsed
-    std::uint64_t seen = 0;  // the last refresh that found it
-  };
-
-  Status Refresh() QUORATE_REQUIRES(mutex_);
-  void Add(const kube::ObjectPtr& object) QUORATE_REQUIRES(mutex_);
-  void Remove(const Entry& entry) QUORATE_REQUIRES(mutex_);
+  // The cache replaces an object that has changed. nullopt: it cannot be parsed.
+  using Parsed = std::map<kube::ObjectPtr, std::optional<api::EtcdBackup>>;
 
   kube::Reader& cached_;
-  const io::Clock& clock_;
   Mutex mutex_;
-  std::unordered_map<const kube::Json*, Entry> entries_ QUORATE_GUARDED_BY(mutex_);
-  std::map<kube::ObjectRef, std::map<std::string, Parsed>> clusters_ QUORATE_GUARDED_BY(mutex_);
-  std::uint64_t refreshes_ QUORATE_GUARDED_BY(mutex_) = 0;
-  io::Clock::Instant due_ QUORATE_GUARDED_BY(mutex_);
+  std::map<kube::ObjectRef, Parsed> clusters_ QUORATE_GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::op::controllers::backup

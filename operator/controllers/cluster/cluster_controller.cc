@@ -137,7 +137,7 @@ ClusterController::ClusterController(const Context& context, ClusterWorld& world
       world_(world),
       metrics_(metrics),
       options_(options),
-      backups_(context.cached, context.clock),
+      backups_(context.cached),
       losses_(context),
       closings_(context) {}
 
@@ -162,6 +162,7 @@ Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
     metrics_.ForgetCluster(ref.ns, ref.name);
     losses_.Forget(ref);
     closings_.Forget(ref);
+    backups_.Forget(ref);
     return Requeue{};
   }
   if (!object.ok()) return object.error();

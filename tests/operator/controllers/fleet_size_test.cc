@@ -111,7 +111,7 @@ TEST_F(FleetSizeTest, AnArchiveFromTheFutureIsNotLateAndHidesNoProblem) {
 }
 
 TEST_F(FleetSizeTest, TheIndexFollowsEveryChangeOfABackup) {
-  backup::BackupIndex index(client_, clock_);
+  backup::BackupIndex index(client_);
   const auto names = [&](const std::string& cluster) {
     std::string all;
     const auto backups = index.OfCluster({"default", cluster});
