@@ -127,7 +127,7 @@ options() {
   for option in $(grep -ohE -- '(^|[ `(])--[a-z][a-z0-9-]+' "${PAGES[@]}" | tr -d ' `(' | cut -c3- | sort -u); do
     case $option in
       experimental- | help | gtest | preset | build | target | install | prefix | config | test-dir) continue ;;  # everybody's, gtest's, cmake's
-      verb | clusterrole | serviceaccount | patches) continue ;;  # kubectl's, kubeadm's
+      verb | clusterrole | serviceaccount | patches | repo) continue ;;  # kubectl's, kubeadm's, gh's
       atomic | no-hooks | rollback-on-failure | reset-then-reuse-values) continue ;;  # helm's
       create-namespace | set | reuse-values | take-ownership | force-conflicts | server-side | format | now) continue ;;  # helm's, kubectl's, aws', systemctl's
       wait | for | overwrite | previous | sort-by | type) continue ;;                                 # helm's, kubectl's

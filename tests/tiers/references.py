@@ -60,6 +60,8 @@ class References:
         words = set(WORD.findall(text))
         if not path.startswith("tests/"):  # there, a bare path or a page is advice in a message
             words = {word for word in words if VARIABLE.match(word) and not word.endswith(".md")}
+        if path.endswith(".go"):  # there, a bare word is an identifier
+            words = {word for word in words if "/" in word}
         words = {VARIABLE.sub("", word) for word in words}
         named = {os.path.normpath(f"{directory}/{word}") for directory in pathlib.PurePath(path).parents for word in words}
         if path.startswith("tests/e2e/"):
