@@ -3,6 +3,7 @@ package main
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -42,7 +43,7 @@ func describeBackedUp(c *cluster, now time.Time) string {
 	text := "no backup is known"
 	switch {
 	case b.ArchiveCurrent:
-		text = "until now, as of the last minute"
+		text = "until now, as of the last two minutes"
 	case !b.NewestRestorableTime.IsZero():
 		text = "until " + formatTime(b.NewestRestorableTime, now)
 	}
@@ -67,6 +68,9 @@ func nextCommand(c *cluster, pending []approval) string {
 	}
 	state := c.Status.Conditions
 	if command := finalCommand.FindString(c.Status.Message); command != "" {
+		if strings.HasSuffix(command, " --force") {
+			return "see Status" // which says when that is safe
+		}
 		return command
 	}
 	switch {

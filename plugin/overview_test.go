@@ -13,6 +13,8 @@ func TestStatusAnswersThreeQuestionsFirst(t *testing.T) {
 		"{conditions: [" + available + "], members: [{name: c-1, alarms: [NOSPACE]}]}": {"Serving: reads only"},
 		"{conditions: [" + down + "], message: 'waiting for n2; run: kubectl delete node n2'}": {
 			"Serving: no", "Backed up: no backup is known", "Next: kubectl delete node n2"},
+		"{conditions: [" + available + "], message: 'only if n2 is powered off, run: kubectl delete pod p --force'}": {
+			"Next: see Status"},
 		"{conditions: [" + down + "], choices: [{id: plan-a, action: Recover, revision: 7, loses: NothingKnown}]}": {
 			"Next: kubectl quorate -n", "approve etcdcluster/c", "no known write"},
 		"{choices: [{id: plan-a, action: Adopt, revision: 7, loses: Nothing}]}": {"plan-a Adopt - 7 - - nothing"},

@@ -240,7 +240,7 @@ func describeRecoveryWindow(c *cluster, now time.Time) string {
 	hint := fmt.Sprintf(". To ask the store: kubectl quorate -n %s backups %s", c.Metadata.Namespace, c.Metadata.Name)
 	switch {
 	case !b.FirstRecoverableTime.IsZero() && b.ArchiveCurrent: // the end in the status is refreshed only now and then
-		return formatTime(b.FirstRecoverableTime, now) + " to now, as of the last minute"
+		return formatTime(b.FirstRecoverableTime, now) + " to now, as of the last two minutes"
 	case !b.FirstRecoverableTime.IsZero() && !b.LatestRecoverableTime.IsZero():
 		return formatTime(b.FirstRecoverableTime, now) + " to " + formatTime(b.LatestRecoverableTime, now)
 	case c.Spec.Archive == nil:

@@ -6,9 +6,11 @@
 
 #include "operator/api/json.h"
 #include "operator/api/reached.h"
+#include "operator/cluster/status/conditions.h"
 #include "operator/model/fleet_defaults.h"
 #include "operator/model/fleet_layers.h"
 #include "operator/model/history.h"
+#include "operator/model/served_spec.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -92,6 +94,17 @@ Result<FleetCluster> InheritFromFleets(api::EtcdCluster cluster,
   return out;
 }
 
+api::EtcdCluster WithoutHeldUpdate(FleetCluster read) {
+  const api::ClusterStatus& seen = read.cluster.status;
+  const bool is_unseen = seen.observed_generation != read.cluster.meta.generation ||
+                         seen.fleet.defaults != read.fleet.part.defaults;
+  // A cluster that is down may need the new spec to be recovered.
+  const bool is_held = read.fleet.budget_exhausted &&
+                       status::IsTrue(seen.conditions, "Available") &&
+                       (is_unseen || seen.updated_replicas < seen.replicas);
+  return is_held ? model::WithServedSpec(std::move(read.cluster)) : std::move(read.cluster);
+}
+
 Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster) {
   const FleetMembership membership = TRY(FleetDirectory(cached).MembershipOf(cluster));
   return InheritFromFleets(std::move(cluster), membership);
@@ -101,10 +114,10 @@ Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& obj
   api::EtcdCluster cluster = TRY(api::FromJson<api::EtcdCluster>(object));
   // With a copy in the status, backups go on while the cluster is stalled.
   if (cluster.status.history.json.empty()) TRY(model::ReadHistory(cluster));
-  FleetCluster read = TRY(ReadClusterOfFleet(cached, std::move(cluster)));
-  api::KeepReachedVersion(read.cluster);
-  model::StopIfHandedOver(read.cluster);
-  return std::move(read.cluster);
+  cluster = WithoutHeldUpdate(TRY(ReadClusterOfFleet(cached, std::move(cluster))));
+  api::KeepReachedVersion(cluster);
+  model::StopIfHandedOver(cluster);
+  return cluster;
 }
 
 }  // namespace quorate::op::controllers

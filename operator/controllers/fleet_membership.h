@@ -25,6 +25,10 @@ struct FleetCluster {
 // Pure. Errors: kInvalidArgument, if fields of the object or of the defaults have wrong types.
 Result<FleetCluster> InheritFromFleets(api::EtcdCluster cluster, const FleetMembership& membership);
 
+// The cluster as its backups, archive and tasks see it. Until it has its turn, it keeps the spec
+// that its members serve with, or a bad default would stop the backups of the whole fleet.
+api::EtcdCluster WithoutHeldUpdate(FleetCluster read);
+
 // These read the fleets from `cached`.
 Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster);
 Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& object);

@@ -61,6 +61,15 @@ bool ReadPodParts(const std::string& text, api::ClusterSpec& spec) {
   return true;
 }
 
+api::EtcdCluster WithServedSpec(api::EtcdCluster cluster) {
+  const api::ClusterSpec written = cluster.spec;
+  ReadPodParts(cluster.status.update.served_spec, cluster.spec);
+  // The served spec has an explicit quota, which would no longer follow storage.size.
+  if (api::QuotaBytesOf(written) == api::QuotaBytesOf(cluster.spec))
+    cluster.spec.config.quota_backend = written.config.quota_backend;
+  return cluster;
+}
+
 api::EtcdCluster WithoutUnapprovedUpdate(api::EtcdCluster cluster) {
   const api::UpdateStatus& update = cluster.status.update;
   if (!update.awaited_approval.empty()) ReadPodParts(update.served_spec, cluster.spec);

@@ -21,6 +21,9 @@ std::string WritePodParts(const api::ClusterSpec& spec);
 // if the text cannot be parsed.
 bool ReadPodParts(const std::string& text, api::ClusterSpec& spec);
 
+// The cluster with the pod parts of its served spec, if it has one.
+api::EtcdCluster WithServedSpec(api::EtcdCluster cluster);
+
 // The cluster with its served spec, if an update is waiting for approval.
 api::EtcdCluster WithoutUnapprovedUpdate(api::EtcdCluster cluster);
 

@@ -101,12 +101,7 @@ api::EtcdCluster WithApprovedSpec(api::EtcdCluster cluster) {
                                  cluster.spec.update.policy != api::Automation::kAuto;
   if (update.awaited_approval.empty() && update.failed.empty() && !may_need_approval)
     return cluster;
-  const api::ClusterSpec written = cluster.spec;
-  model::ReadPodParts(update.served_spec, cluster.spec);
-  // The served spec has an explicit quota, which would no longer follow storage.size.
-  if (api::QuotaBytesOf(written) == api::QuotaBytesOf(cluster.spec))
-    cluster.spec.config.quota_backend = written.config.quota_backend;
-  return cluster;
+  return model::WithServedSpec(std::move(cluster));
 }
 
 Json StoredSpecOf(const api::EtcdCluster& cluster) {

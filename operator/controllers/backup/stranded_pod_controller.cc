@@ -8,6 +8,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/observe/facts.h"
 #include "operator/controllers/backup/job_pod.h"
+#include "operator/kube/api_error.h"
 
 namespace quorate::op::controllers::backup {
 namespace {
@@ -33,6 +34,18 @@ const Json* FindOwner(const Json& pod) {
 
 bool HasFailed(const Json& node) {
   return observe::NodeSilentSince(node) || !observe::NodeProblem(node).empty();
+}
+
+// Kubernetes marks the pods of a silent node so, and leaves the state of their containers alone.
+bool HasTurnedUnready(const Json& pod) {
+  const Json* container = JobContainerStatus(pod);
+  const Json* conditions = kube::Find(pod, "/status/conditions");
+  if (container == nullptr || conditions == nullptr) return false;
+  const auto started = api::ParseTime(kube::Text(*container, "/state/running/startedAt"));
+  return started && std::ranges::any_of(*conditions, [&](const Json& one) {
+           return kube::Text(one, "/type") == "Ready" && kube::Text(one, "/status") == "False" &&
+                  api::ParseTime(kube::Text(one, "/lastTransitionTime")) > started;
+         });
 }
 
 bool WritesKeys(const Json& pod) {
@@ -116,6 +129,19 @@ std::optional<std::string> DescribeStuckPod(const Json& pod, api::Time now) {
   return "pod " + kube::Name(pod) + " does not terminate; if its node " + node +
          " is powered off, run: kubectl -n " + kube::Namespace(pod) + " delete pod " +
          kube::Name(pod) + " --force";
+}
+
+std::optional<std::string> BlameNodeOfArchiver(kube::Reader& cached, const Json& pod,
+                                               api::Time now) {
+  const std::string stopped = "the archive has stopped, because ";
+  if (IsStrandedPod(cached, pod)) return stopped + DescribeStrandedPod(pod);
+  if (const auto stuck = DescribeStuckPod(pod, now)) return stopped + *stuck;
+  if (!HasTurnedUnready(pod)) return std::nullopt;
+  const std::string name = kube::Text(pod, "/spec/nodeName");
+  const auto node = cached.Get(resources::kNodes, {"", name});
+  if (node.ok() || !kube::IsForbidden(node.error())) return std::nullopt;
+  return "pod " + kube::Name(pod) +
+         " is not ready, so the recovery window is not known; check its node " + name;
 }
 
 Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {

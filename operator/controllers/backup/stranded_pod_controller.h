@@ -30,6 +30,11 @@ std::string DescribeStrandedPod(const kube::Json& pod);
 // for an operator that does not see the node's failure.
 std::optional<std::string> DescribeStuckPod(const kube::Json& pod, api::Time now);
 
+// Why an archiver has stopped or may have, as far as its node is concerned; nullopt if nothing
+// points to the node.
+std::optional<std::string> BlameNodeOfArchiver(kube::Reader& cached, const kube::Json& pod,
+                                               api::Time now);
+
 class StrandedPodController : public runtime::Reconciler {
  public:
   explicit StrandedPodController(const Context& context) : context_(context) {}

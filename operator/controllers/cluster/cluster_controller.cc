@@ -429,11 +429,10 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
       archive.blocker = options_.archives->BlockerOf(cluster);
       options_.archives->KeepWindow(cluster, context_.clock.WallNow(), archive);
     }
-    if (pod && backup::IsStrandedPod(context_.cached, *pod)) {
-      archive.blocker = "the archive has stopped, because " + backup::DescribeStrandedPod(*pod);
-    } else if (const auto stuck =
-                   pod ? backup::DescribeStuckPod(*pod, context_.Now()) : std::nullopt) {
-      archive.blocker = "the archive has stopped, because " + *stuck;
+    if (auto why = pod ? backup::BlameNodeOfArchiver(context_.cached, *pod, context_.Now())
+                       : std::nullopt) {
+      archive.blocker = *std::move(why);
+      archive.current = false;
     }
     backup::AddArchive(archive, summary);
   }

@@ -205,7 +205,8 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
       TRY(context_.Read<api::EtcdCluster>(context_.live, resources::kEtcdClusters, ref));
   if (input.cluster && input.cluster->meta.deleted) input.cluster.reset();
   if (input.cluster) {
-    input.cluster = TRY(ReadClusterOfFleet(context_.cached, *std::move(input.cluster))).cluster;
+    input.cluster =
+        WithoutHeldUpdate(TRY(ReadClusterOfFleet(context_.cached, *std::move(input.cluster))));
     api::KeepReachedVersion(*input.cluster);
     input.cluster = model::WithoutUnapprovedUpdate(*std::move(input.cluster));
   }

@@ -114,6 +114,37 @@ class CrossNamespaceFleetTest : public testing::Test {
   bool has_stopped_ = false;  // by the fleet's message
 };
 
+TEST_F(CrossNamespaceFleetTest, ABadDefaultReachesNoArchiveOrBackupOfAClusterThatWaits) {
+  Start(3, 1);
+  for (int i = 0; i < 3; ++i) {
+    Json claim = kube::MakeObject(resources::kPersistentVolumeClaims, {Tenant(i), "backups"});
+    claim["spec"]["accessModes"] = {"ReadWriteMany"};
+    scene_.api.Put(resources::kPersistentVolumeClaims, claim);
+    Put(resources::kEtcdBackupStores, {Tenant(i), "s"}, {{"pvc", {{"claimName", "backups"}}}});
+    Edit(resources::kEtcdClusters, {Tenant(i), "a"}, "archive", {{"storeRef", {{"name", "s"}}}});
+  }
+  scene_.Pass(180);
+  const auto archiver = [&] { return scene_.api.Peek(resources::kPods, {Tenant(2), "a-archive"}); };
+  const std::string uid = kube::Uid(archiver());
+  ASSERT_NE(uid, "");
+
+  SetDefaults(kBadDefaults);
+  scene_.Pass(120);
+  Put(resources::kEtcdBackups, {Tenant(2), "b"},
+      {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}});
+  scene_.Pass(120);
+  EXPECT_THAT(disrupted_, ElementsAre(Tenant(0)));
+  EXPECT_EQ(kube::Uid(archiver()), uid);
+  EXPECT_EQ(kube::Text(scene_.api.Peek(resources::kEtcdBackups, {Tenant(2), "b"}), "/status/phase"),
+            "Completed");
+
+  SetDefaults({{"scheduling", {{"priorityClassName", "high"}}}});
+  scene_.Pass(60);
+  ASSERT_TRUE(scene_.Until([&] { return IsDone(); }, 6000)) << Fleet();
+  scene_.Pass(30);
+  EXPECT_EQ(kube::Text(archiver(), "/spec/priorityClassName"), "high");
+}
+
 TEST_F(CrossNamespaceFleetTest, ABadDefaultStopsAtMostMaxUpdatingClustersAndAGoodOneReachesAll) {
   const auto tenants = static_cast<int>(test::EnvNumber("QUORATE_NAMESPACES", 8));
   const int most = std::max(2, tenants / 20);

@@ -288,6 +288,41 @@ TEST_F(ForbiddenNodesTest, TheStatusLeadsToARecoveryAfterTheLossOfTwoNodes) {
   })) << Message();
 }
 
+TEST_F(ForbiddenNodesTest, ALearnerOnAFailedNodeIsReportedWithItsRemedy) {
+  const std::vector<std::string> before = scene_.Names(resources::kEtcdMembers);
+  scene_.Apply(4);
+  std::string learner;
+  ASSERT_TRUE(scene_.Until([&] {
+    for (const std::string& member : scene_.Names(resources::kEtcdMembers)) {
+      if (std::ranges::count(before, member) == 0) learner = member;
+    }
+    return !learner.empty() && !NodeOf(learner).empty();
+  }));
+  const std::string node = NodeOf(learner);
+  scene_.nodes.StopNode(node);
+  scene_.Pass(120);
+  EXPECT_THAT(Message(), HasSubstr("cannot see if its node " + node + " has failed"));
+  scene_.api.Delete(resources::kPods, {"default", learner});  // Kubernetes evicts it
+  scene_.Pass(60);
+  EXPECT_THAT(Message(), HasSubstr("delete pod " + learner + " --force"));
+}
+
+TEST_F(ForbiddenNodesTest, ASilentArchiverOnAFailedNodeIsNotBlamedOnTheNetworkPolicies) {
+  const std::string node = StartArchive();
+  scene_.api.Mutate(resources::kPods, {"default", "a-archive"}, [&](Json& pod) {
+    Json& container = pod["status"]["containerStatuses"][0];
+    container["name"] = "archive";
+    container["state"]["running"]["startedAt"] = kube::FormatTime(scene_.clock().WallNow());
+  });
+  scene_.Pass(10);
+  scene_.nodes.StopNode(node);
+  scene_.Pass(30);
+  EXPECT_THAT(scene_.Cluster()["status"]["conditions"].dump(),
+              HasSubstr("pod a-archive is not ready, so the recovery window is not known; "
+                        "check its node " +
+                        node));
+}
+
 TEST_F(ForbiddenNodesTest, AnArchiverThatCannotTerminateIsReportedWithItsRemedy) {
   const std::string node = StartArchive();
   scene_.nodes.StopNode(node);

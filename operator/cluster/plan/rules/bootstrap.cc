@@ -102,8 +102,7 @@ Verdict ComeBackSealed(const View& view) {
     return kBootstrap.Wait(name, why, PodDeletionWait(view, *pod));
   }
   if (pod && (pod->phase == PodPhase::kPending || pod->phase == PodPhase::kRunning)) {
-    return kBootstrap.WaitBriefly(view, name, why,
-                                  "the member to become healthy: " + Symptom(*seed));
+    return kBootstrap.WaitBriefly(view, name, why, HealthWait(view, *seed));
   }
   if (pod || seed->volume()->terminating) return std::nullopt;  // RecreatePod does it
   CreatePod step = PodOf(view, *seed);
@@ -257,7 +256,7 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
   }
   if (pod->terminating || seed.server() == nullptr || seed.server()->cluster_id.value == 0) {
     return kBootstrap.WaitBriefly(view, name, name + " is bootstrapping the cluster",
-                                  "the member to become healthy: " + Symptom(seed));
+                                  HealthWait(view, seed));
   }
   return kBootstrap.Act(LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
                         "the cluster was bootstrapped" + SourceOfSeed(*volume) +

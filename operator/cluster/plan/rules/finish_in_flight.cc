@@ -266,7 +266,7 @@ Verdict FinishJoining(const View& view) {
   if (member->listed == nullptr) return AddToList(view, *member, plans);
   return plans.WaitBriefly(view, member->name,
                            member->name + " was added to the member list and is starting",
-                           "the member to become healthy: " + Symptom(*member));
+                           HealthWait(view, *member));
 }
 
 // A doomed member belongs to ReplaceFailed. If there are too many members, ScaleDown chooses.

@@ -6,6 +6,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/memory.h"
 #include "operator/cluster/plan/rules/migration.h"
+#include "operator/cluster/plan/rules/recovery.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -99,8 +100,7 @@ Verdict Learner(const View& view) {
     }
     const char* state =
         member.starting ? " is joining as a learner" : " is a learner and is not responding";
-    return plans.WaitBriefly(view, member.name, member.name + state,
-                             "the member to become healthy: " + Symptom(member));
+    return plans.WaitBriefly(view, member.name, member.name + state, HealthWait(view, member));
   }
   return std::nullopt;
 }

@@ -128,8 +128,7 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
     return WaitIfRefused(view, kRecover.Act(DeletePod{pod->name, pod->uid, alone}, name, why,
                                             {"CreatePod " + name + " as the only member"}));
   }
-  Plan wait =
-      kRecover.WaitBriefly(view, name, why, "the member to become healthy: " + Symptom(survivor));
+  Plan wait = kRecover.WaitBriefly(view, name, why, HealthWait(view, survivor));
   if (!FailureEvidence(view, survivor).empty()) wait.outcome = WaitingForUser();
   if (HasLostItsData(view, survivor)) {
     wait.waiting_for += "; its data is lost too, so inspect the retained volumes: kubectl -n " +

@@ -177,6 +177,17 @@ std::string PodDeletionWait(const View& view, const PodFacts& pod) {
          "power off the machine and run kubectl delete node " + pod.node;
 }
 
+std::string HealthWait(const View& view, const MemberView& member) {
+  constexpr std::chrono::minutes kUsualStartMax{1};
+  std::string text = "the member to become healthy: " + Symptom(member);
+  const PodFacts* pod = member.pod();
+  if (!view.observed().nodes_forbidden || pod == nullptr || pod->node.empty()) return text;
+  if (pod->terminating) return PodDeletionWait(view, *pod);
+  if (pod->ready || pod->created > view.now() - kUsualStartMax) return text;
+  return text + "; the operator may not read Nodes, and cannot see if its node " + pod->node +
+         " has failed";
+}
+
 const MemberView* OnlyMember(const View& view) {
   const MemberView* only = nullptr;
   for (const MemberView& member : view.members()) {

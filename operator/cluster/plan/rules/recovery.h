@@ -58,4 +58,7 @@ bool IsRecoveringFromSurvivor(const View& view);
 
 // "pod b to terminate", and what to do if its node is unreachable.
 std::string PodDeletionWait(const View& view, const PodFacts& pod);
+// "the member to become healthy: SYMPTOM", and what an operator without Nodes cannot rule out.
+std::string HealthWait(const View& view, const MemberView& member);
+
 }  // namespace quorate::op::plan
