@@ -4,12 +4,12 @@
 
 export PATH=${WORK:?}/docker/usr/sbin:$WORK/docker/usr/bin:$PATH DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 export DOCKER_BUILDKIT=0
+mkdir -p "$DOCKER_CONFIG" && echo "{}" >"$DOCKER_CONFIG/config.json"  # buildah reads it too
 
 install_docker() {
   cd "$WORK" || return
   unpack_debian_package docker.io docker
   [ -x docker/usr/bin/docker ] || unpack_debian_package docker-cli docker  # Debian 13
-  mkdir client && echo "{}" >client/config.json
 }
 
 # start_docker OPTION...
