@@ -5,6 +5,7 @@
 #   deploy/plugin.sh --docker ~/.local/bin           writes the kubectl plugin for this machine (the target plugin)
 #
 # Programs that were compiled on Debian 12 need --build-arg BASE=docker.io/library/debian:bookworm-slim.
+# Those from a newer GCC than Debian's need its libstdc++.so.6 and libgcc_s.so.1 beside them.
 # Before prebuilt, run deploy/linked-packages.sh >build/release/bin/quorate-linked, or scanners miss the static libraries.
 # deploy/image.sh builds prebuilt with buildah, without a registry. Runs as 65532, with a read-only root file system.
 ARG BASE=docker.io/library/debian:trixie-slim
@@ -47,7 +48,8 @@ CMD ["/usr/local/bin/quorate-server"]
 FROM ${BASE} AS context
 ARG BIN=build/release/bin
 COPY . /context
-RUN mkdir /programs /packages && cd /context \
+RUN mkdir /programs /packages /libraries && cd /context \
+ && for library in "$BIN"/lib*.so.*; do [ ! -e "$library" ] || cp "$library" /libraries/; done \
  && if [ -e "$BIN/quorate-linked" ]; then cp "$BIN/quorate-linked" /packages/; fi \
  && if [ -e "$BIN/quorate-server" ]; then cp "$BIN/quorate-server" "$BIN/quoratectl" "$BIN/quorate-operator" /programs/; \
     else echo "$BIN has no programs, so the target prebuilt is not usable"; fi
@@ -57,8 +59,10 @@ RUN mkdir /programs /packages && cd /context \
 FROM runtime AS prebuilt
 COPY --from=context /programs/ /usr/local/bin/
 COPY --from=context /packages/ /var/lib/dpkg/status.d/
+COPY --from=context /libraries/ /usr/local/lib/
 ARG TARGETARCH
-RUN if ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'; then \
+RUN [ -z "$(find /usr/local/lib -name 'lib*.so.*')" ] || ldconfig; \
+    if ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'; then \
       echo "for the target prebuilt, BASE must be the system that compiled the programs"; [ -z "$TARGETARCH" ]; fi
 USER 65532:65532
 

@@ -24,7 +24,7 @@ create_sysroot() {
   rm -rf "$tree"
   mkdir -p "$tree"
   debian_archives | mmdebstrap --quiet --variant=extract --architectures=arm64 --skip=check/qemu --aptopt="$(apt_settings)" \
-    --include="libc6-dev,libstdc++-$(g++ -dumpversion)-dev,libcrypt-dev,$libraries" "$(debian_suite)" "$tree" - ||
+    --include="libc6-dev,libstdc++-$(aarch64-linux-gnu-g++ -dumpversion)-dev,libcrypt-dev,$libraries" "$(debian_suite)" "$tree" - ||
     die "cannot download Debian's packages for arm64; see above"
   # An absolute link would lead to a file of this machine.
   while IFS= read -r link; do

@@ -22,5 +22,6 @@ case ${1:-} in
   '' | -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
 esac
 check_system
+use_debian_compiler
 [ "$(debian_suite)" != trixie ] || exec "$@"
 exec_in_debian trixie debian13 "$@"

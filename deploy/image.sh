@@ -99,6 +99,17 @@ stage() {
   done
   cp "$ROOT/Dockerfile" "$IMAGES/context/"
   list_linked_packages
+  [ "$ARCH" != "$NATIVE" ] || stage_runtime
+}
+
+# Programs from a newer GCC than Debian's need its C++ runtime.
+stage_runtime() {
+  local name path
+  while read -r name _ path _; do
+    path=$(realpath "$path")
+    dpkg-query --search "$path" &>/dev/null || dpkg-query --search "${path#/usr}" &>/dev/null ||
+      "$STRIP" -o "$IMAGES/context/bin/$name" "$path"
+  done < <(ldd "$BIN/quorate-server" 2>/dev/null | grep -E 'lib(stdc\+\+|gcc_s)\.so.* => /')
 }
 
 # A cross build has the same packages as the native one. Programs from elsewhere get no list.

@@ -16,11 +16,13 @@ if [ "${1:-}" = --static ]; then
   implicit=(libc.a libstdc++.a libcurl.so libsnappy.a libbz2.a)
 fi
 build=${1:-$(dirname "${BASH_SOURCE[0]}")/../build/release}
+compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$build/CMakeCache.txt")
 # shellcheck disable=SC2016  # dpkg-query expands these
 record='Package: ${Package}\nStatus: install ok installed\nArchitecture: ${Architecture}\n'\
 'Source: ${source:Package} (${source:Version})\nVersion: ${Version}\nDescription: linked into Quorate\n\n'
 {
   ninja -C "$build" -t commands -s "${programs[@]}" | tr ' ' '\n' | grep -E "^/usr/.+\.($endings)$" | sort -u
   printf '/usr/include/%s\n' "${headers[@]}"
-  for library in "${implicit[@]}"; do realpath "$(g++ -print-file-name="$library")"; done
+  # The runtime of another compiler than Debian's has no package.
+  for library in "${implicit[@]}"; do realpath "$("$compiler" -print-file-name="$library")"; done | sed -n '\|^/usr/lib/|p'
 } | xargs dpkg-query --search | cut -d: -f1 | sort -u | xargs dpkg-query --show --showformat="$record"

@@ -75,16 +75,14 @@ PACKAGES_extended=(nodejs=node npm=npm python3-pip=pip3 iptables=iptables e2fspr
 PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
 PACKAGES_compose=(docker-compose)
 PACKAGES_postgresql=(postgresql)
-PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck git=git python3-pip=pip3)
+CLANG=22
+PACKAGES_lint=("clang-$CLANG=clang++-$CLANG" "clang-tidy-$CLANG=clang-tidy-$CLANG" shellcheck=shellcheck git=git python3-pip=pip3)
 if grep -qsx VERSION_CODENAME=bookworm /etc/os-release; then
-  CLANG=16
   PACKAGES_lint+=(clang-format=clang-format)  # elsewhere, tests/tidy/format.sh installs this version with pip
 else
-  CLANG=19
   PACKAGES_cluster+=(netavark)  # a newer buildah does not start without it
 fi
-PACKAGES_fuzz=("${PACKAGES_lint[@]}" "clang-$CLANG=clang++-$CLANG" "libclang-rt-$CLANG-dev"
-  "llvm-$CLANG=llvm-symbolizer-$CLANG" "clang-tidy-$CLANG=clang-tidy-$CLANG")
+PACKAGES_fuzz=("${PACKAGES_lint[@]}" "libclang-rt-$CLANG-dev" "llvm-$CLANG=llvm-symbolizer-$CLANG")
 
 die() { printf 'packages: %s\n' "$*" >&2; exit 1; }
 

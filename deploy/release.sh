@@ -110,6 +110,7 @@ main() {
   [ -z "$NO_BUILD" ] || { push_earlier_build; return; }
   check_system
   [ "$(debian_suite)" = trixie ] || exec "$ROOT/deploy/debian13.sh" "$ROOT/deploy/release.sh" "$@"
+  use_debian_compiler
   [[ -z $TESTED || -e $BUILD/tested.sha256 ]] || die "no programs have passed the gate; run: tests/run.sh --slow release"
   "$ROOT/deploy/packages.sh" build cluster release >&2
   need_go

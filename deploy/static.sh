@@ -40,7 +40,7 @@ compile_library() (
   rm -rf "$STATIC/sources/$1" && mkdir -p "$STATIC/sources/$1" && cd "$STATIC/sources/$1" &&
     apt_sources source --only-source --download-only "$1" && dpkg-source --extract --no-check ./*.dsc source &&
     cmake -S source -B build -G Ninja "${toolchain[@]}" -DCMAKE_BUILD_TYPE=Release -DBUILD_SHARED_LIBS=OFF \
-      -DCMAKE_POSITION_INDEPENDENT_CODE=ON "${options[@]}" &&
+      -DCMAKE_POSITION_INDEPENDENT_CODE=ON -DCMAKE_POLICY_VERSION_MINIMUM=3.5 "${options[@]}" &&
     ninja -C build -j "$(build_jobs)" && find build -name 'lib*.a' -exec cp {} "$STATIC/lib/" \;
 )
 

@@ -33,7 +33,7 @@ jobs:
       cancel-in-progress: true
     container:
       # The slow tier builds earlier releases, which compile only on Debian 12.
-      image: golang:1.26-${{ (inputs.suite || 'ci') == 'ci' && 'trixie' || 'bookworm' }}
+      image: golang:1.27-${{ (inputs.suite || 'ci') == 'ci' && 'trixie' || 'bookworm' }}
       options: --privileged --init --volume /var/lib/quorate-local
     env:
       SUITE: ${{ inputs.suite || 'ci' }}
@@ -53,7 +53,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8  # v5.0.0
         with: {fetch-depth: 0, persist-credentials: false}  # the linter and the upgrade tests need earlier commits
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444  # v5.0.0
-        with: {node-version: 24, package-manager-cache: false}
+        with: {node-version: 26, package-manager-cache: false}
       # The tests install zstd, and a cache that was saved with it is found only with it.
       - name: Prepare the container
         run: |

@@ -42,3 +42,6 @@ enable_arm64_emulation() {
   [ -e "$handlers/qemu-aarch64" ] || cat /usr/lib/binfmt.d/qemu-aarch64.conf >"$handlers/register" ||
     die "cannot register qemu for arm64 programs; install it first: deploy/packages.sh release"
 }
+
+# use_debian_compiler: for programs that must run with Debian's C++ runtime, also if a newer GCC comes first in PATH.
+use_debian_compiler() { export CC=/usr/bin/gcc CXX=/usr/bin/g++; }

@@ -5,8 +5,8 @@
 # shellcheck source=download.sh
 . "$(dirname "${BASH_SOURCE[0]}")/download.sh"
 
-GO_OLDEST=1.26.3  # the newest that a go.mod of this repository requires
-GO_VERSION=1.26.8
+GO_OLDEST=1.27.4  # the newest that a go.mod of this repository requires
+GO_VERSION=1.27.5
 
 has_recent_go() {
   [[ $(cd / && GOTOOLCHAIN=local go env GOVERSION 2>/dev/null) =~ go([0-9.]+) ]] &&
@@ -17,8 +17,8 @@ has_recent_go() {
 install_go() {
   local arch sha256 module tree file proxy=${GOPROXY:-}
   case $(uname -sm) in
-    "Linux x86_64") arch=amd64 sha256=30c2b1bf7dcc88d3eb0a1364e47ddd9128edb3110a30e8a0ef61cd5856b31de7 ;;
-    "Linux aarch64") arch=arm64 sha256=02b36b6787b3ac767668f630e2998df45a3b1f9ffee08d1bf3ef6487cd658d99 ;;
+    "Linux x86_64") arch=amd64 sha256=4759eb3a2fe575e774414e1d470f4ba6306dabcd41721064d788ef09836a1476 ;;
+    "Linux aarch64") arch=arm64 sha256=925e6c32e83fc4081e5728484cfb43feefb530e39d38ee355a9753dba7d0993e ;;
     *) return 1 ;;
   esac
   need_programs curl python3

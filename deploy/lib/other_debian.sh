@@ -8,7 +8,7 @@ install_system() {
   "$ROOT/deploy/packages.sh" cluster >&2
   say "installing Debian $suite into $tree (once, about a minute)"
   mkdir -p "${tree%/*}"
-  bootstrap_debian "$suite" "$tree.new" --include=ca-certificates,git >"$tree.log" 2>&1 ||
+  bootstrap_debian "$suite" "$tree.new" --include=ca-certificates,git,g++ >"$tree.log" 2>&1 ||
     { show_log "$tree.log" 10; die "debootstrap failed; see above"; }
   # A package must not start a service on this machine.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$tree.new/usr/sbin/policy-rc.d"

@@ -1,8 +1,8 @@
 # One INTERFACE target carries every flag. Libraries link it PRIVATE, so nothing leaks.
 
-# Other compilers than those of Debian 12 and 13 have other warnings, which must not stop a user's build.
+# Other compilers than GCC 16 and those of Debian 12 and 13 have other warnings, which must not stop a user's build.
 set(is_tested_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 1[24]\\.2\\.")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 1[246]\\.2\\.")
   set(is_tested_compiler ON)
 endif()
 option(QUORATE_WERROR "Treat warnings as errors" ${is_tested_compiler})
@@ -12,7 +12,8 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug" FORCE)
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

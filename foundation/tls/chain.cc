@@ -209,10 +209,12 @@ std::vector<CertificateDefect> FindDefects(std::vector<CertificateHandle> presen
     if (unusable.empty()) unusable = intermediate.malformed;  // even if no chain needs it
     intermediates.Add(std::move(intermediate));
   }
-  Defects defects =
-      unusable.empty()
-          ? DefectsOfBestChain(leaf, ChainSearch(leaf, trusted, intermediates), requirements)
-          : Defects{{DefectKind::kUntrusted, "", "cannot be used (" + unusable + ")", unusable}};
+  Defects defects;
+  if (unusable.empty()) {
+    defects = DefectsOfBestChain(leaf, ChainSearch(leaf, trusted, intermediates), requirements);
+  } else {
+    defects.push_back({DefectKind::kUntrusted, "", "cannot be used (" + unusable + ")", unusable});
+  }
   for (const std::string& host : requirements.hosts) {
     const Status named = CheckHost(leaf, host);
     if (named.ok()) continue;

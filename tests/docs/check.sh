@@ -269,7 +269,7 @@ figures() {
 }
 
 manifests() {
-  tests/docs/manifests.py "${PAGES[@]}" || complain "the API server would reject these manifests"
+  tests/support/with-pyyaml tests/docs/manifests.py "${PAGES[@]}" || complain "the API server would reject these manifests"
 }
 
 width() {

@@ -50,7 +50,7 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
   printf '%s:\n' server crds rbac serviceAccount metrics podLabels | render x "$ROOT/helm/quorate-operator" -f - |
     diff - "$WORK/quorate-operator.${HELM##*/}" >&2 || fail "empty sections change the operator's chart"
   CHART=$ROOT/helm/quorate-operator rejects 'set image.repository' --set image=null
-  KUBECACHEDIR=$WORK/cache "$ROOT/tests/helm/cluster_values.py" "$HELM"
+  KUBECACHEDIR=$WORK/cache "$ROOT/tests/support/with-pyyaml" "$ROOT/tests/helm/cluster_values.py" "$HELM"
   names() { query 'select(.kind == "EtcdCluster").metadata.name' | sort | paste -sd' '; }
   expect "the name" orders "$(render orders "$CHART" | names)"
   expect "the names in a parent chart" "a-etcd a-events" "$(render a "$WORK/shop" --set global.team=x | names)"

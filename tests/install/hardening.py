@@ -78,7 +78,7 @@ def check_control():
     with tempfile.TemporaryDirectory() as directory:
         program = Path(directory) / "control"
         flags = [flag for flag in UNPROTECTED if "cf-protection" not in flag or "x86_64" in output("uname", "-m")]
-        subprocess.run(["g++", "-std=c++20", *flags, "-x", "c++", "-", "-o", program], input=CONTROL, text=True, check=True)
+        subprocess.run(["g++", "-std=c++23", *flags, "-x", "c++", "-", "-o", program], input=CONTROL, text=True, check=True)
         missing, checks = find_missing(program)
     if len(missing) != checks or checks != len(CALLS) + 7:
         sys.exit(f"the control lacks only: {', '.join(missing)}")

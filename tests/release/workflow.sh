@@ -25,7 +25,7 @@ rejects 'has files, but no release' --output docs
 rejects 'only to --push' --no-build
 rejects 'has no release' --push registry.example.com --no-build --output /nonexistent
 
-python3 -B tests/release/workflows_test.py
+tests/support/with-pyyaml python3 -B tests/release/workflows_test.py
 notes=$(deploy/release/notes.sh https://example.com/quorate)
 grep -q '](https://example.com/quorate/blob/v[0-9.]*/docs/' <<<"$notes" || fail "the release notes have no link to the manual"
 if grep -oE '\]\([^)]*\)' <<<"$notes" | grep -v '(https://'; then fail "these links of the release notes are relative"; fi

@@ -10,7 +10,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 # shellcheck source=pypi-tool.sh
 . tests/tidy/pypi-tool.sh
-RUFF=ruff==0.17.8 MYPY=mypy==2.5.0,types-PyYAML==6.0.12.20261223
+RUFF=ruff==0.17.9 MYPY=mypy==2.5.0,types-PyYAML==6.0.12.20261230
 EXEMPT=(tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
 
 mapfile -t python < <({ git grep --untracked -l '' '*.py'; git grep --untracked -Il '^#!.*python'; } | sort -u |

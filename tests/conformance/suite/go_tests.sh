@@ -5,13 +5,13 @@ NEWEST_ETCD=3.7.4
 # open_module NAME LINE...: sets SUITE to a Go module in the cache with these lines in its go.mod, and locks it until
 # descriptor 9 is closed.
 open_module() {
-  command -v go >/dev/null || die "Go 1.26 or newer is needed to build the test suite; install it and run this again"
+  command -v go >/dev/null || die "Go 1.27 or newer is needed to build the test suite; install it and run this again"
   SUITE=${QUORATE_CACHE:-$HOME/.cache/quorate}/$1
   shift
   mkdir -p "$SUITE"
   exec 9>"$SUITE/.lock"
   flock 9
-  [ -f "$SUITE/go.mod" ] || printf '%s\n' 'module suite' 'go 1.25' "$@" >"$SUITE/go.mod"
+  [ -f "$SUITE/go.mod" ] || printf '%s\n' 'module suite' 'go 1.27.0' "$@" >"$SUITE/go.mod"
 }
 
 in_module() { (cd "$SUITE" && CGO_ENABLED=0 GOTOOLCHAIN=local GOGC=400 GOFLAGS="-mod=mod ${GOFLAGS:-}" "$@"); }

@@ -2,10 +2,10 @@
 # describes. The primary survives a restart of all members. When it is killed, the replica takes over with all rows.
 # shellcheck shell=bash source=../recipes.sh
 . "$HERE/recipes.sh"
-PATRONI=${PARTS%/*}/patroni-4.1.5
+PATRONI=${PARTS%/*}/patroni-4.1.6
 "$ROOT/deploy/packages.sh" postgresql >&2
 POSTGRES=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1)
-[ -d "$PATRONI" ] || { /usr/bin/python3 -m pip install --quiet --target "$PATRONI.new" 'patroni[etcd3,psycopg2-binary]==4.1.5' && mv "$PATRONI.new" "$PATRONI"; }
+[ -d "$PATRONI" ] || { /usr/bin/python3 -m pip install --quiet --target "$PATRONI.new" 'patroni[etcd3,psycopg2-binary]==4.1.6' && mv "$PATRONI.new" "$PATRONI"; }
 
 # PostgreSQL does not run as root, so its user gets a copy of everything.
 WORK=$(mktemp -d) NODES=()

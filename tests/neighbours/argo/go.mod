@@ -1,6 +1,6 @@
 module argo
 
-go 1.26.3
+go 1.27.0
 
 require (
 	k8s.io/apimachinery v0.37.3
