@@ -38,6 +38,8 @@ if(NOT QUORATE_GRPC_FLAGS)
 endif()
 add_library(vendor_grpc INTERFACE IMPORTED)
 add_library(vendor::grpc ALIAS vendor_grpc)
+# Debian's Abseil includes <ciso646>, which has a #warning since GCC 15.
+target_compile_options(vendor_grpc INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-cpp>)
 block()
   set(folders)
   foreach(flag IN LISTS QUORATE_GRPC_FLAGS)

@@ -34,16 +34,16 @@ std::vector<ObjectRef> Itself(const Json& object) {
 ControlLoops::Map Named(const std::string& pointer) {
   return [pointer](const Json& object) {
     const std::string name = kube::Text(object, pointer);
-    return name.empty() ? std::vector<ObjectRef>()
-                        : std::vector<ObjectRef>{{kube::Namespace(object), name}};
+    if (name.empty()) return std::vector<ObjectRef>();
+    return std::vector<ObjectRef>{{kube::Namespace(object), name}};
   };
 }
 
 ControlLoops::Map Labelled(std::string_view label) {
   return [key = std::string(label)](const Json& object) {
     const std::string name = kube::Label(object, key);
-    return name.empty() ? std::vector<ObjectRef>()
-                        : std::vector<ObjectRef>{{kube::Namespace(object), name}};
+    if (name.empty()) return std::vector<ObjectRef>();
+    return std::vector<ObjectRef>{{kube::Namespace(object), name}};
   };
 }
 
