@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 )
 
 const listPrefix, listBytes = "/greedy/list/", 100 * MB
@@ -111,7 +112,7 @@ func (r *run) newListClient(number, windowBytes int) listClient {
 // request returns when the response begins.
 func (c listClient) request(ctx context.Context) (*http.Response, error) {
 	all := pb.RangeRequest{Key: []byte(listPrefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(listPrefix))}
-	message, err := all.Marshal()
+	message, err := proto.Marshal(&all)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/protobuf/proto"
 )
 
 // The writers overwrite 100 keys, which the stuck watchers watch.
@@ -131,7 +132,7 @@ func (putCodec) Unmarshal(mem.BufferSlice, any) error { return nil }
 func (putCodec) Marshal(message any) (mem.BufferSlice, error) {
 	const valueTag = 2<<3 | 2
 	put := message.(*pb.PutRequest)
-	head, err := (&pb.PutRequest{Key: put.Key}).Marshal()
+	head, err := proto.Marshal(&pb.PutRequest{Key: put.Key})
 	head = binary.AppendUvarint(append(head, valueTag), uint64(len(put.Value)))
 	return mem.BufferSlice{mem.SliceBuffer(head), mem.SliceBuffer(put.Value)}, err
 }
