@@ -5,7 +5,7 @@
 #   deploy/plugin.sh --docker ~/.local/bin           writes the kubectl plugin for this machine (the target plugin)
 #
 # Programs that were compiled on Debian 12 need --build-arg BASE=docker.io/library/debian:bookworm-slim.
-# Those from a newer GCC than Debian's need its libstdc++.so.6 and libgcc_s.so.1 beside them.
+# Those from a newer GCC than Debian's need its libstdc++.so.6, libgcc_s.so.1 and libatomic.so.1 beside them.
 # Before prebuilt, run deploy/linked-packages.sh >build/release/bin/quorate-linked, or scanners miss the static libraries.
 # deploy/image.sh builds prebuilt with buildah, without a registry. Runs as 65532, with a read-only root file system.
 ARG BASE=docker.io/library/debian:trixie-slim

@@ -109,7 +109,7 @@ stage_runtime() {
     path=$(realpath "$path")
     dpkg-query --search "$path" &>/dev/null || dpkg-query --search "${path#/usr}" &>/dev/null ||
       "$STRIP" -o "$IMAGES/context/bin/$name" "$path"
-  done < <(ldd "$BIN/quorate-server" 2>/dev/null | grep -E 'lib(stdc\+\+|gcc_s)\.so.* => /')
+  done < <(ldd "${PROGRAMS[@]/#/$BIN/}" 2>/dev/null | awk '/lib(stdc\+\+|gcc_s|atomic)\.so.* => \// && !seen[$1]++')
 }
 
 # A cross build has the same packages as the native one. Programs from elsewhere get no list.

@@ -20,7 +20,7 @@ CALLS = {
     "_FORTIFY_SOURCE": r"__\w+_chk[^_\w]",
     "library assertions": r"__glibcxx_assert_fail",
 }
-STACK_PROBE = r"sub +\$0x1000,%rsp\n.*orq +\$0x0,\(%rsp\)|sub\tsp, sp, #0x10, lsl #12\n.*str\txzr|str\txzr, \[sp, #1024\]"
+STACK_PROBE = r"sub +\$0x1000,%rsp\n.*or[bq] +\$0x0,\(%rsp\)|sub\tsp, sp, #0x10, lsl #12\n.*str\txzr|str\txzr, \[sp, #1024\]"
 LANDING_PAD = r"endbr64|paciasp|bti\tc"
 # A library of this many functions has some with a buffer or a pointer to a local variable.
 LIBRARY_SIZE_MIN = 50

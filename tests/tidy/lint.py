@@ -18,6 +18,7 @@ in ~/.cache/quorate/lint, under a digest of all the project's files that clang-t
 
 import argparse
 import concurrent.futures
+import functools
 import hashlib
 import json
 import os
@@ -124,6 +125,12 @@ def joined_in(file: str) -> list[str]:
     return [str(ROOT / name) for name in re.findall(r"// (.+)$", path.read_text(), re.MULTILINE)]
 
 
+@functools.cache
+def standard_library_of(compiler: str) -> tuple[str, ...]:
+    """Makes clang and clang-tidy read the headers of the build's GCC, also where several are installed."""
+    return (f"--gcc-install-dir={Path(run(compiler, '-print-libgcc-file-name').strip()).resolve().parent}",)
+
+
 def clang_commands() -> dict[str, dict[str, object]]:
     """How each source is compiled, as clang takes it: without g++'s warnings and without precompiled headers."""
     if not (BUILD / "compile_commands.json").exists():
@@ -143,7 +150,7 @@ def clang_commands() -> dict[str, dict[str, object]]:
                 continue
             own = [source if word == entry["file"] else word for word in words[1:]]
             commands[source] = {"directory": entry["directory"], "file": source,
-                                "arguments": [CLANG, f"-I{BUILD}/generated", *own]}
+                                "arguments": [CLANG, *standard_library_of(words[0]), f"-I{BUILD}/generated", *own]}
     (folder / "compile_commands.json").write_text(json.dumps(list(commands.values())))
     return commands
 
@@ -194,7 +201,7 @@ class Precompiled:
         headers = [name for name in LARGE_HEADERS if re.search(f'^#include ["<]{re.escape(name)}[">]', text, re.MULTILINE)]
         if not headers:
             return []
-        flags = [word for word in arguments if word.startswith(("-O", "-std=", "-f", "-pthread", "-D")) and "QUORATE" not in word]
+        flags = [word for word in arguments if word.startswith(("-O", "-std=", "-f", "-pthread", "-D", "--gcc")) and "QUORATE" not in word]
         key = (*flags, *headers)
         with self.lock:
             if key not in self.made:

@@ -14,6 +14,7 @@ const client = new Etcd3({
   hosts: ENDPOINTS.split(',').map((address) => (CLIENT_CACERT ? `https://${address}` : address)),
   defaultCallOptions: (call) => (call.isStream ? {} : deadlineIn(TIMEOUT)),
   ...(CLIENT_CACERT && {
+    grpcOptions: { 'grpc.ssl_target_name_override': 'localhost' }, // as in claims.js
     credentials: {
       rootCertificate: readFileSync(CLIENT_CACERT),
       certChain: readFileSync(CLIENT_CERT),

@@ -3,12 +3,6 @@ module argo
 go 1.27.0
 
 require (
-	k8s.io/apimachinery v0.37.3
-	k8s.io/client-go v0.37.3
-	sigs.k8s.io/yaml v1.6.0 // indirect
-)
-
-require (
 	cel.dev/expr v0.25.2 // indirect
 	github.com/Azure/go-ansiterm v0.0.0-20250102033503-faa5f7b0171c // indirect
 	github.com/MakeNowJust/heredoc v1.0.0 // indirect
@@ -70,7 +64,7 @@ require (
 	go.opentelemetry.io/otel/trace v1.47.0 // indirect
 	go.yaml.in/yaml/v2 v2.4.4 // indirect
 	go.yaml.in/yaml/v3 v3.0.5 // indirect
-	golang.org/x/net v0.60.0 // indirect
+	golang.org/x/net v0.62.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/sync v0.24.0 // indirect
 	golang.org/x/sys v0.49.0 // indirect
@@ -82,13 +76,13 @@ require (
 	google.golang.org/protobuf v1.36.12 // indirect
 	gopkg.in/evanphx/json-patch.v4 v4.13.0 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
-	k8s.io/api v0.37.3 // indirect
-	k8s.io/apiextensions-apiserver v0.37.3 // indirect
-	k8s.io/apiserver v0.37.3 // indirect
+	k8s.io/api v0.37.4 // indirect
+	k8s.io/apiextensions-apiserver v0.37.4 // indirect
+	k8s.io/apiserver v0.37.4 // indirect
 	k8s.io/cli-runtime v0.37.0 // indirect
-	k8s.io/component-base v0.37.3 // indirect
+	k8s.io/component-base v0.37.4 // indirect
 	k8s.io/component-helpers v0.37.0 // indirect
-	k8s.io/controller-manager v0.37.3 // indirect
+	k8s.io/controller-manager v0.37.4 // indirect
 	k8s.io/klog/v2 v2.140.0 // indirect
 	k8s.io/kube-aggregator v0.36.1 // indirect
 	k8s.io/kube-openapi v0.0.0-20260821135717-be32def86098 // indirect
@@ -100,47 +94,50 @@ require (
 	sigs.k8s.io/kustomize/kyaml v0.21.1 // indirect
 	sigs.k8s.io/randfill v1.0.0 // indirect
 	sigs.k8s.io/structured-merge-diff/v6 v6.4.2 // indirect
+	sigs.k8s.io/yaml v1.6.0 // indirect
 )
 
 require (
 	github.com/argoproj/argo-cd/gitops-engine v0.0.0-20260914071520-c9c369efcc5b
 	github.com/go-logr/logr v1.4.4
+	k8s.io/apimachinery v0.37.4
+	k8s.io/client-go v0.37.4
 )
 
 // k8s.io/kubernetes asks for v0.0.0 of its own modules. These versions share compiled packages with ../go.mod.
 // The engine does not compile with kubectl 0.37.
 replace (
-	k8s.io/api v0.0.0 => k8s.io/api v0.37.3
-	k8s.io/apiextensions-apiserver v0.0.0 => k8s.io/apiextensions-apiserver v0.37.3
-	k8s.io/apimachinery v0.0.0 => k8s.io/apimachinery v0.37.3
-	k8s.io/apiserver v0.0.0 => k8s.io/apiserver v0.37.3
-	k8s.io/cli-runtime v0.0.0 => k8s.io/cli-runtime v0.37.3
-	k8s.io/client-go v0.0.0 => k8s.io/client-go v0.37.3
-	k8s.io/cloud-provider v0.0.0 => k8s.io/cloud-provider v0.37.3
-	k8s.io/cluster-bootstrap v0.0.0 => k8s.io/cluster-bootstrap v0.37.3
-	k8s.io/code-generator v0.0.0 => k8s.io/code-generator v0.37.3
-	k8s.io/component-base v0.0.0 => k8s.io/component-base v0.37.3
-	k8s.io/component-helpers v0.0.0 => k8s.io/component-helpers v0.37.3
-	k8s.io/controller-manager v0.0.0 => k8s.io/controller-manager v0.37.3
-	k8s.io/cri-api v0.0.0 => k8s.io/cri-api v0.37.3
-	k8s.io/cri-client v0.0.0 => k8s.io/cri-client v0.37.3
-	k8s.io/cri-streaming v0.0.0 => k8s.io/cri-streaming v0.37.3
-	k8s.io/csi-translation-lib v0.0.0 => k8s.io/csi-translation-lib v0.37.3
-	k8s.io/dynamic-resource-allocation v0.0.0 => k8s.io/dynamic-resource-allocation v0.37.3
-	k8s.io/endpointslice v0.0.0 => k8s.io/endpointslice v0.37.3
-	k8s.io/externaljwt v0.0.0 => k8s.io/externaljwt v0.37.3
-	k8s.io/kms v0.0.0 => k8s.io/kms v0.37.3
-	k8s.io/kube-aggregator v0.0.0 => k8s.io/kube-aggregator v0.37.3
-	k8s.io/kube-controller-manager v0.0.0 => k8s.io/kube-controller-manager v0.37.3
-	k8s.io/kube-proxy v0.0.0 => k8s.io/kube-proxy v0.37.3
-	k8s.io/kube-scheduler v0.0.0 => k8s.io/kube-scheduler v0.37.3
+	k8s.io/api v0.0.0 => k8s.io/api v0.37.4
+	k8s.io/apiextensions-apiserver v0.0.0 => k8s.io/apiextensions-apiserver v0.37.4
+	k8s.io/apimachinery v0.0.0 => k8s.io/apimachinery v0.37.4
+	k8s.io/apiserver v0.0.0 => k8s.io/apiserver v0.37.4
+	k8s.io/cli-runtime v0.0.0 => k8s.io/cli-runtime v0.37.4
+	k8s.io/client-go v0.0.0 => k8s.io/client-go v0.37.4
+	k8s.io/cloud-provider v0.0.0 => k8s.io/cloud-provider v0.37.4
+	k8s.io/cluster-bootstrap v0.0.0 => k8s.io/cluster-bootstrap v0.37.4
+	k8s.io/code-generator v0.0.0 => k8s.io/code-generator v0.37.4
+	k8s.io/component-base v0.0.0 => k8s.io/component-base v0.37.4
+	k8s.io/component-helpers v0.0.0 => k8s.io/component-helpers v0.37.4
+	k8s.io/controller-manager v0.0.0 => k8s.io/controller-manager v0.37.4
+	k8s.io/cri-api v0.0.0 => k8s.io/cri-api v0.37.4
+	k8s.io/cri-client v0.0.0 => k8s.io/cri-client v0.37.4
+	k8s.io/cri-streaming v0.0.0 => k8s.io/cri-streaming v0.37.4
+	k8s.io/csi-translation-lib v0.0.0 => k8s.io/csi-translation-lib v0.37.4
+	k8s.io/dynamic-resource-allocation v0.0.0 => k8s.io/dynamic-resource-allocation v0.37.4
+	k8s.io/endpointslice v0.0.0 => k8s.io/endpointslice v0.37.4
+	k8s.io/externaljwt v0.0.0 => k8s.io/externaljwt v0.37.4
+	k8s.io/kms v0.0.0 => k8s.io/kms v0.37.4
+	k8s.io/kube-aggregator v0.0.0 => k8s.io/kube-aggregator v0.37.4
+	k8s.io/kube-controller-manager v0.0.0 => k8s.io/kube-controller-manager v0.37.4
+	k8s.io/kube-proxy v0.0.0 => k8s.io/kube-proxy v0.37.4
+	k8s.io/kube-scheduler v0.0.0 => k8s.io/kube-scheduler v0.37.4
 	k8s.io/kubectl v0.0.0 => k8s.io/kubectl v0.36.1
-	k8s.io/kubelet v0.0.0 => k8s.io/kubelet v0.37.3
-	k8s.io/metrics v0.0.0 => k8s.io/metrics v0.37.3
-	k8s.io/mount-utils v0.0.0 => k8s.io/mount-utils v0.37.3
-	k8s.io/pod-security-admission v0.0.0 => k8s.io/pod-security-admission v0.37.3
-	k8s.io/sample-apiserver v0.0.0 => k8s.io/sample-apiserver v0.37.3
-	k8s.io/sample-cli-plugin v0.0.0 => k8s.io/sample-cli-plugin v0.37.3
-	k8s.io/sample-controller v0.0.0 => k8s.io/sample-controller v0.37.3
-	k8s.io/streaming v0.0.0 => k8s.io/streaming v0.37.3
+	k8s.io/kubelet v0.0.0 => k8s.io/kubelet v0.37.4
+	k8s.io/metrics v0.0.0 => k8s.io/metrics v0.37.4
+	k8s.io/mount-utils v0.0.0 => k8s.io/mount-utils v0.37.4
+	k8s.io/pod-security-admission v0.0.0 => k8s.io/pod-security-admission v0.37.4
+	k8s.io/sample-apiserver v0.0.0 => k8s.io/sample-apiserver v0.37.4
+	k8s.io/sample-cli-plugin v0.0.0 => k8s.io/sample-cli-plugin v0.37.4
+	k8s.io/sample-controller v0.0.0 => k8s.io/sample-controller v0.37.4
+	k8s.io/streaming v0.0.0 => k8s.io/streaming v0.37.4
 )

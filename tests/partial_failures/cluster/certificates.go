@@ -13,13 +13,13 @@ import (
 // makeCertificates creates a CA, the certificate "member" for all members and most clients, and the certificate
 // "client", which has no common name. It returns the clients' settings.
 func makeCertificates(dir string) (*tls.Config, error) {
-	if err := issue(dir, "ca", "/CN=ca"); err != nil {
+	if err := issue(dir, "ca", "/CN=ca", "-addext", "keyUsage=critical,keyCertSign"); err != nil {
 		return nil, err
 	}
 	// Members check a peer's source address, which is 127.0.0.1, against its certificate.
 	for name, subject := range map[string]string{"member": "/CN=member", "client": "/O=clients"} {
 		err := issue(dir, name, subject, "-CA", "ca.crt", "-CAkey", "ca.key", "-extensions", "usr_cert",
-			"-addext", "subjectAltName=IP:127.0.0.1,IP:"+host.String())
+			"-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:"+host.String())
 		if err != nil {
 			return nil, err
 		}

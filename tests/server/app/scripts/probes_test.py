@@ -95,7 +95,7 @@ class CertificateWithoutUserTest(ChangingClusterTest):
                        cwd=self.work, check=True, capture_output=True)
 
     def serve_with_authentication(self, server: pathlib.Path) -> None:
-        self.issue("ca", "/CN=ca")
+        self.issue("ca", "/CN=ca", "-addext", "keyUsage=critical,keyCertSign")
         for name, subject in (("member", "/CN=member"), ("root", "/CN=root"), ("nameless", "/O=patroni")):
             self.issue(name, subject, "-CA", "ca.crt", "-CAkey", "ca.key", "-addext", "basicConstraints=CA:FALSE",
                        "-addext", "subjectAltName=IP:127.0.0.1")
