@@ -14,8 +14,7 @@ const env = process.env;
 const prefix = env.PREFIX; // of all keys that the user may use
 
 const client = new Etcd3({
-  hosts: env.ENDPOINTS.split(','),
-  grpcOptions: { 'grpc.ssl_target_name_override': 'localhost' }, // Node.js refuses an IP address as a TLS server name
+  hosts: env.ENDPOINTS.replaceAll('127.0.0.1', 'localhost').split(','), // Node.js refuses an IP address as a TLS server name
   credentials: { rootCertificate: readFileSync(env.CA), privateKey: readFileSync(env.KEY), certChain: readFileSync(env.CERT) },
   auth: env.LOGIN ? { username: env.LOGIN, password: env.PASSWORD } : undefined, // none: the members know the user by the certificate
   defaultCallOptions: (call) => (call.isStream ? {} : { deadline: Date.now() + 5_000 }),

@@ -10,11 +10,15 @@ const { CLIENT_CACERT, CLIENT_CERT, CLIENT_KEY, CLIENT_USER, CLIENT_PASSWORD } =
 
 const deadlineIn = (seconds) => ({ deadline: Date.now() + 1000 * seconds });
 
+// The members have no names here. grpc-js passes their address as the TLS server name, which Node.js refuses.
+const tls = require('node:tls');
+const { connect } = tls;
+tls.connect = ({ servername, ...options }, ...rest) => connect({ ...options, host: servername }, ...rest);
+
 const client = new Etcd3({
   hosts: ENDPOINTS.split(',').map((address) => (CLIENT_CACERT ? `https://${address}` : address)),
   defaultCallOptions: (call) => (call.isStream ? {} : deadlineIn(TIMEOUT)),
   ...(CLIENT_CACERT && {
-    grpcOptions: { 'grpc.ssl_target_name_override': 'localhost' }, // as in claims.js
     credentials: {
       rootCertificate: readFileSync(CLIENT_CACERT),
       certChain: readFileSync(CLIENT_CERT),

@@ -19,7 +19,7 @@ func makeCertificates(dir string) (*tls.Config, error) {
 	// Members check a peer's source address, which is 127.0.0.1, against its certificate.
 	for name, subject := range map[string]string{"member": "/CN=member", "client": "/O=clients"} {
 		err := issue(dir, name, subject, "-CA", "ca.crt", "-CAkey", "ca.key", "-extensions", "usr_cert",
-			"-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:"+host.String())
+			"-addext", "subjectAltName=IP:127.0.0.1,IP:"+host.String())
 		if err != nil {
 			return nil, err
 		}
