@@ -11,7 +11,6 @@ if [ $# -gt 0 ]; then
   sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'
   exit 0
 fi
-clang=$(deploy/packages.sh --clang)
 cmake --preset lint -B build/thread-safety -DCMAKE_CXX_CLANG_TIDY= -DQUORATE_JOINED=ON -DQUORATE_WERROR=OFF \
-  "-DCMAKE_C_COMPILER=clang-$clang" "-DCMAKE_CXX_COMPILER=clang++-$clang" -DCMAKE_CXX_FLAGS=-Werror=thread-safety >/dev/null
+  -DCMAKE_CXX_FLAGS=-Werror=thread-safety >/dev/null
 cmake --build build/thread-safety --target quorate-server quoratectl quorate-operator -- -k 0
