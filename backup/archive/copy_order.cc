@@ -225,11 +225,19 @@ Tips FindTips(const StoreContents& contents, const RankedCopies& copies) {
       return true;
     });
   }
-  if (!wanted.empty()) return {RemoveRedundant(wanted)};
-  if (has_unseen_decider || deciders.size() < 2)
-    return {RemoveRedundant(copies), /*is_given_up=*/true};
-  // Clusters have declined each other, and nothing shows which decision is the later one.
-  return {deciders};
+  const bool is_settled = std::ranges::any_of(wanted, [&](const RankedCopy* one) {
+    return std::ranges::any_of(declined, [&](const RankedCopy* other) {
+      return HasDecidedOn(*one, *other) || AccountsFor(*one, *other);
+    });
+  });
+  RankedCopies tips = RemoveRedundant(wanted);
+  if (!is_settled && !has_unseen_decider && deciders.size() >= 2) {
+    // Clusters have declined each other, and nothing shows which decision is the later one. An
+    // unrelated cluster does not show it either.
+    tips.insert(tips.end(), deciders.begin(), deciders.end());
+  }
+  if (tips.empty()) return {RemoveRedundant(copies), /*is_given_up=*/true};
+  return {tips};
 }
 
 void SortByLoss(RankedCopies& tips) {

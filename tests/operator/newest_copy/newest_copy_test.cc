@@ -151,6 +151,12 @@ TEST(NewestCopyTest, APartOfTheInheritedWritesStillCounts) {
   search.ExpectNoFailure(kOutcomesPerMille);
 }
 
+TEST(NewestCopyTest, AnEmptyStartDoesNotHideClustersThatHaveDeclinedEachOther) {
+  Search search;
+  search.Sample(461014196);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
 TEST(JudgeTest, NoticesAResolverThatTrustsClocks) {
   Search search([](const Copies& copies, NewestStates& answer) {
     answer.folder = backup::snapshot::FolderAbove(copies.contents().entries.back().location);
