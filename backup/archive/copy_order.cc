@@ -12,16 +12,20 @@ using backup_contract::FolderPosition;
 using backup_contract::Order;
 using backup_contract::Position;
 
-Order CompareCopies(const RankedCopy& one, const RankedCopy& other) {
-  return Compare(one.origin, one.copy.position, other.copy);
-}
-
 Position WithoutReplaced(const Position& position) {
   return {position.spans, position.revision_max};
 }
 
 bool HasEveryRevision(const RankedCopy& one, const RankedCopy& other) {
   return Contains(WithoutReplaced(one.copy.position), WithoutReplaced(other.copy.position));
+}
+
+Order CompareCopies(const RankedCopy& one, const RankedCopy& other) {
+  // A cluster that has given this very state up has overruled the restores that led to it.
+  const bool is_overruled = Covers(other.origin.given_up, one.copy) &&
+                            !Covers(one.origin.given_up, other.copy) &&
+                            HasEveryRevision(other, one) && !HasEveryRevision(one, other);
+  return is_overruled ? Order::kContained : Compare(one.origin, one.copy.position, other.copy);
 }
 
 // Whether the position is later on the timeline of `taken`.
@@ -48,36 +52,11 @@ Position KeptPart(const Position& taken, const Position& copy) {
   return kept;
 }
 
-// Whether `other` has inherited writes that `one` lacks, although it has their revisions: two
-// folders have written on one timeline, and each of the two copies descends from another.
-bool LacksInheritedWrites(const RankedCopy& one, const RankedCopy& other) {
-  if (Covers(one.origin.ancestors, other.copy) || Covers(one.origin.given_up, other.copy))
-    return false;
-  const std::vector<FolderPosition>& ancestors = other.origin.ancestors;
-  return std::ranges::any_of(ancestors, [&](const FolderPosition& entry) {
-    backup_contract::Copy inherited{entry.folder, KeptPart(entry.position, other.copy.position),
-                                    /*has_origin=*/true};
-    if (entry.folder.empty() || !Contains(WithoutReplaced(other.copy.position), inherited.position))
-      return false;
-    // A folder without writes of its own only passes on those of an earlier one.
-    if (std::any_of(&entry + 1, ancestors.data() + ancestors.size(), [&](const auto& earlier) {
-          return HasSameTip(earlier.position, entry.position);
-        }))
-      return false;
-    inherited.shares_timeline = std::ranges::any_of(ancestors, [&](const FolderPosition& earlier) {
-      return earlier.folder != entry.folder && HasRunOn(entry.position, earlier.position);
-    });
-    // An entry may lack distant ancestors, so only what the folders add to the positions counts.
-    return Compare(one.copy.position, inherited.position) != Order::kDiverged &&
-           Compare(one.origin, one.copy.position, inherited) == Order::kDiverged;
-  });
-}
-
 // Whether `one` has each write of `other`, or has decided against it.
 bool AccountsFor(const RankedCopy& one, const RankedCopy& other) {
   if (&one == &other || (!one.origin.known() && !other.origin.known())) return false;
   const Order order = CompareCopies(one, other);
-  return (order == Order::kSame || order == Order::kContains) && !LacksInheritedWrites(one, other);
+  return (order == Order::kSame || order == Order::kContains) && !FindUnseenAncestor(one, other);
 }
 
 bool HasEveryWrite(const RankedCopy& one, const RankedCopy& other) {
@@ -102,14 +81,27 @@ bool HasDecidedOn(const RankedCopy& one, const RankedCopy& other) {
   return Covers(one.origin.given_up, other.copy) || HasDecidedAgainst(one, other);
 }
 
-// Whether `one` is declined, or another cluster has done without its writes in another copy.
-bool IsOverruled(const RankedCopies& wanted, const RankedCopies& declined, const RankedCopy& one) {
+// Whether `one` is declined, or another cluster has done without its writes in another copy. That
+// decision stands unless a cluster with those writes has declined the deciding one, and the copy
+// that was declined had not done the same.
+bool IsOverruled(const RankedCopies& copies, const RankedCopies& declined, const RankedCopy& one) {
+  const auto is_reversed = [&](const RankedCopy& decider) {
+    return std::ranges::any_of(copies, [&](const RankedCopy* other) {
+      return HasDecidedAgainst(*other, decider) && HasEveryWrite(*other, one);
+    });
+  };
   return std::ranges::any_of(declined, [&](const RankedCopy* other) {
     const auto does_without = [&](const RankedCopy* decider) {
-      return HasDecidedAgainst(*decider, *other) && !HasEveryWrite(*decider, one);
+      return HasDecidedAgainst(*decider, *other) && !HasEveryWrite(*decider, one) &&
+             (HasDiscardedWrites(*other, *decider) || !is_reversed(*decider));
     };
-    return other == &one || (HasEveryWrite(*other, one) && !HasDecidedOn(one, *other) &&
-                             std::ranges::any_of(wanted, does_without));
+    // The records may show only step by step that it has the writes.
+    const auto passes_writes_on = [&](const RankedCopy* via) {
+      return HasEveryWrite(*via, one) && HasEveryWrite(*other, *via);
+    };
+    return other == &one ||
+           (!HasDecidedOn(one, *other) && std::ranges::any_of(copies, does_without) &&
+            std::ranges::any_of(copies, passes_writes_on));
   });
 }
 
@@ -189,6 +181,32 @@ bool SeemsToHaveDiscarded(const RankedCopy& one, const FolderPosition& later) {
          IsNamedIn(one.origin.ancestors, later.folder);
 }
 
+std::optional<backup_contract::Copy> FindUnseenAncestor(const RankedCopy& one,
+                                                        const RankedCopy& other) {
+  if (Covers(one.origin.ancestors, other.copy) || Covers(one.origin.given_up, other.copy))
+    return std::nullopt;
+  const std::vector<FolderPosition>& ancestors = other.origin.ancestors;
+  for (const FolderPosition& entry : ancestors) {
+    backup_contract::Copy inherited{entry.folder, KeptPart(entry.position, other.copy.position),
+                                    /*has_origin=*/true};
+    if (entry.folder.empty() || !Contains(WithoutReplaced(other.copy.position), inherited.position))
+      continue;
+    // A folder without writes of its own only passes on those of an earlier one.
+    if (std::any_of(&entry + 1, ancestors.data() + ancestors.size(), [&](const auto& earlier) {
+          return HasSameTip(earlier.position, entry.position);
+        }))
+      continue;
+    inherited.shares_timeline = std::ranges::any_of(ancestors, [&](const FolderPosition& earlier) {
+      return earlier.folder != entry.folder && HasRunOn(entry.position, earlier.position);
+    });
+    // An entry may lack distant ancestors, so only what the folders add to the positions counts.
+    if (Compare(one.copy.position, inherited.position) != Order::kDiverged &&
+        Compare(one.origin, one.copy.position, inherited) == Order::kDiverged)
+      return inherited;
+  }
+  return std::nullopt;
+}
+
 bool HasRunOnBesideAClone(const StoreContents& contents, const backup_contract::Copy& copy) {
   return std::ranges::any_of(contents.origins, [&](const auto& stored) {
     const backup_contract::FolderOrigin& clone = stored.second;
@@ -214,7 +232,7 @@ Tips FindTips(const StoreContents& contents, const RankedCopies& copies) {
     return std::ranges::none_of(declined, [&](auto* other) { return HasDecidedOn(*one, *other); });
   });
   RankedCopies chosen = deciders;
-  std::erase_if(chosen, [&](auto* one) { return IsOverruled(wanted, declined, *one); });
+  std::erase_if(chosen, [&](auto* one) { return IsOverruled(copies, declined, *one); });
   // A decision also concerns each other copy of the writes that it has discarded.
   for (std::size_t next = 0; next < declined.size(); ++next) {
     std::erase_if(wanted, [&](const RankedCopy* one) {

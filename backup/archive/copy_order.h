@@ -5,6 +5,7 @@
 // Thread: pure functions.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "backup/archive/traces.h"
@@ -25,6 +26,11 @@ using RankedCopies = std::vector<const RankedCopy*>;
 // Whether `one` has discarded a timeline, and with it seems to have discarded `later`, although
 // that folder ran on after `one` had taken its data.
 bool SeemsToHaveDiscarded(const RankedCopy& one, const backup_contract::FolderPosition& later);
+
+// An ancestor of `other` with writes that `one` lacks, although it has their revisions: two folders
+// have written on one timeline, and each of the two copies descends from another.
+std::optional<backup_contract::Copy> FindUnseenAncestor(const RankedCopy& one,
+                                                        const RankedCopy& other);
 
 // Whether the copy has written on after another folder resumed on its volumes.
 bool HasRunOnBesideAClone(const StoreContents& contents, const backup_contract::Copy& copy);

@@ -29,6 +29,21 @@ std::string FindOriginalTip(const RankedCopies& tips) {
   return {};
 }
 
+// Whether only volumes lead from the folder to the tip. A restored cluster records its source but
+// not the source's ancestors, and would take their writes for those of another copy.
+bool HasResumedFrom(const RankedCopies& all, const RankedCopy& tip, const std::string& folder) {
+  const RankedCopy* heir = &tip;
+  for (const FolderPosition& entry : tip.origin.ancestors) {
+    if (heir->origin.kind != backup_contract::kOriginVolumes) return false;
+    if (entry.folder == folder) return true;
+    const auto next =
+        std::ranges::find(all, entry.folder, [](auto* copy) { return copy->head.folder; });
+    if (next == all.end()) return false;
+    heir = *next;
+  }
+  return false;
+}
+
 std::vector<backup_contract::Copy> FindPartedAncestors(const RankedCopies& all,
                                                        const RankedCopies& tips) {
   std::vector<backup_contract::Copy> found;
@@ -43,6 +58,14 @@ std::vector<backup_contract::Copy> FindPartedAncestors(const RankedCopies& all,
       if (!entry.folder.empty() && std::ranges::none_of(tips, is_in_folder) &&
           std::ranges::any_of(all, overlooks_it))
         found.push_back({entry.folder, entry.position, /*has_origin=*/true});
+    }
+    for (const RankedCopy* other : all) {
+      const Order order = Compare(other->origin, other->copy.position, tip->copy);
+      if (other == tip || (order != Order::kSame && order != Order::kContains)) continue;
+      const std::optional<backup_contract::Copy> unseen = FindUnseenAncestor(*other, *tip);
+      if (unseen && HasResumedFrom(all, *tip, unseen->folder) &&
+          std::ranges::count(found, unseen->folder, &backup_contract::Copy::folder) == 0)
+        found.push_back(*unseen);
     }
   }
   return found;

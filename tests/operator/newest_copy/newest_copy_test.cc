@@ -157,6 +157,43 @@ TEST(NewestCopyTest, AnEmptyStartDoesNotHideClustersThatHaveDeclinedEachOther) {
   search.ExpectNoFailure(kOutcomesPerMille);
 }
 
+TEST(NewestCopyTest, ADecisionStandsAfterItsClusterIsGivenUpForAnotherWithoutThoseWrites) {
+  Search search;
+  search.Sample(901069);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
+TEST(NewestCopyTest, AnOriginalNoticesTheWritesThatAReinstalledCloneHasInherited) {
+  Search search;
+  search.Sample(953622);
+  search.Sample(2002733);  // after a recovery of the clone
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
+TEST(NewestCopyTest, ARestoredClusterIsNotWarnedOfADistantAncestor) {
+  Search search;
+  search.Sample(2000923);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
+TEST(NewestCopyTest, ACloneThatWasGivenUpDiscardsNoLaterWritesOfItsOriginal) {
+  Search search;
+  search.Sample(2093651);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
+TEST(NewestCopyTest, GivingUpARecoveredClusterAlsoGivesUpItsEarlierInstallation) {
+  Search search;
+  search.Sample(2061508);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
+TEST(NewestCopyTest, ADecisionReachesACopyThatIsContainedOnlyStepByStep) {
+  Search search;
+  search.Sample(2025322);
+  search.ExpectNoFailure(kOutcomesPerMille);
+}
+
 TEST(JudgeTest, NoticesAResolverThatTrustsClocks) {
   Search search([](const Copies& copies, NewestStates& answer) {
     answer.folder = backup::snapshot::FolderAbove(copies.contents().entries.back().location);
