@@ -18,6 +18,7 @@ import (
 const (
 	metricsPort       = "2381"
 	memberReadTimeout = 3 * time.Second
+	statusDelayMax    = time.Minute
 	serverContainer   = "server"
 	restoreContainer  = "restore"
 )
@@ -150,6 +151,32 @@ func memberAndRestorePods(ctx context.Context, c *client, clusterName string) ([
 
 func isRestorePod(pod corev1.Pod) bool { return pod.Labels["app.kubernetes.io/component"] == "backup" }
 
+func readinessOf(pod corev1.Pod) corev1.PodCondition {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodReady {
+			return condition
+		}
+	}
+	return corev1.PodCondition{}
+}
+
+// whyStatusIsOutdated compares the status with the pods, because most users may not look at the operator.
+func whyStatusIsOutdated(ctx context.Context, c *client, of *cluster, now time.Time) string {
+	all, _ := memberPods(ctx, c, of.Metadata.Name)
+	for _, pod := range all {
+		readiness := readinessOf(pod)
+		since := readiness.LastTransitionTime.Time
+		listedAsReady := slices.ContainsFunc(of.Status.Members, func(member clusterMember) bool {
+			return member.Name == pod.Name && member.Ready
+		})
+		if listedAsReady && readiness.Status == corev1.ConditionFalse && now.Sub(since) > statusDelayMax {
+			return fmt.Sprintf("This status is out of date: the pod %s became unready at %s. Check that the operator is running.",
+				pod.Name, formatTime(since, now))
+		}
+	}
+	return ""
+}
+
 // readyVoter returns the name of a pod that can serve every request.
 func readyVoter(ctx context.Context, c *client, clusterName string) (string, error) {
 	all, err := memberPods(ctx, c, clusterName)
@@ -157,10 +184,7 @@ func readyVoter(ctx context.Context, c *client, clusterName string) (string, err
 		return "", err
 	}
 	for _, pod := range all {
-		ready := slices.ContainsFunc(pod.Status.Conditions, func(condition corev1.PodCondition) bool {
-			return condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue
-		})
-		if ready && pod.DeletionTimestamp == nil && pod.Labels["quorate.dev/role"] != "learner" {
+		if readinessOf(pod).Status == corev1.ConditionTrue && pod.DeletionTimestamp == nil && pod.Labels["quorate.dev/role"] != "learner" {
 			return pod.Name, nil
 		}
 	}

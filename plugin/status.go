@@ -90,6 +90,9 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 	}
 	var out strings.Builder
 	// A user who may read only the cluster still gets its status.
+	if reason := whyStatusIsOutdated(ctx, c, found, time.Now()); reason != "" {
+		fmt.Fprintln(&out, reason+"\n")
+	}
 	pending, _ := findApprovals(ctx, c, name)
 	allSchedules, _ := list[schedule](ctx, c, schedules, "")
 	allRestores, _ := list[restore](ctx, c, restores, "")

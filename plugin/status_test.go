@@ -1,9 +1,11 @@
 package main
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 )
 
 func (api *fakeAPI) statusLacks(text string) {
@@ -26,6 +28,24 @@ func TestStatusSaysWhyLagAndSizesAreMissing(t *testing.T) {
 	api.run("status c", 0, "permission to get pods/proxy")
 	api.set("etcdclusters/c", "spec: {server: Etcd}")
 	api.run("status c", 0, "upstream etcd")
+}
+
+func TestStatusSaysWhenNoOperatorHasNoticedAPod(t *testing.T) {
+	const outdated = "status is out of date"
+	api := newFakeAPI(t)
+	setPod := func(ready string, ago time.Duration) {
+		api.set("pods/c-a", fmt.Sprintf(`{metadata: {name: c-a, labels: {app.kubernetes.io/component: member, quorate.dev/cluster: c}},
+  status: {conditions: [{type: Ready, status: "%s", lastTransitionTime: "%s"}]}}`, ready, time.Now().Add(-ago).Format(time.RFC3339)))
+	}
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: true}]}")
+	setPod("True", time.Hour)
+	api.statusLacks(outdated)
+	setPod("False", time.Second)
+	api.statusLacks(outdated)
+	setPod("False", time.Hour)
+	api.run("status c", 0, outdated, "c-a", "operator is running")
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: false}]}")
+	api.statusLacks(outdated)
 }
 
 func TestStatusShowsZonesIfItCanReadAny(t *testing.T) {
