@@ -106,9 +106,9 @@ stage() {
 stage_runtime() {
   local name path
   while read -r name _ path _; do
-    path=$(realpath "$path")
-    dpkg-query --search "$path" &>/dev/null || dpkg-query --search "${path#/usr}" &>/dev/null ||
-      "$STRIP" -o "$IMAGES/context/bin/$name" "$path"
+    ! is_debian_file "$path" || continue
+    "$STRIP" -o "$IMAGES/context/bin/$name" "$path"
+    say "image: $name is not Debian's, so scanners will not see it"
   done < <(ldd "${PROGRAMS[@]/#/$BIN/}" 2>/dev/null | awk '/lib(stdc\+\+|gcc_s|atomic)\.so.* => \// && !seen[$1]++')
 }
 

@@ -43,5 +43,12 @@ enable_arm64_emulation() {
     die "cannot register qemu for arm64 programs; install it first: deploy/packages.sh release"
 }
 
+# is_debian_file PATH: whether an installed package owns the file. Some list /lib in place of /usr/lib.
+is_debian_file() {
+  local path
+  path=$(realpath "$1")
+  dpkg-query --search "$path" &>/dev/null || dpkg-query --search "${path#/usr}" &>/dev/null
+}
+
 # use_debian_compiler: for programs that must run with Debian's C++ runtime, also if a newer GCC comes first in PATH.
 use_debian_compiler() { export CC=/usr/bin/gcc CXX=/usr/bin/g++; }

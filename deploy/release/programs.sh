@@ -37,6 +37,15 @@ check_tested() {
   fi
 }
 
+# CMake keeps the compiler of a directory that is already configured.
+refuse_other_compiler() {
+  local compiler
+  [ -e "$BUILD/CMakeCache.txt" ] || return 0
+  compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$BUILD/CMakeCache.txt")
+  is_debian_file "$compiler" ||
+    die "$BUILD uses $compiler, but the packages need Debian's. Remove that directory, and run the gate through deploy/debian13.sh"
+}
+
 # An update would change the programs that have passed, so it must come before the gate.
 refuse_old_libraries() {
   local packages outdated
@@ -48,6 +57,7 @@ refuse_old_libraries() {
 
 # The programs for amd64 are always built: the packages and the SBOM of a cross build take their dependencies from them.
 build_programs() {
+  refuse_other_compiler
   if [ -n "$REFRESH" ]; then
     build build.ninja  # embedded_packages reads it
     if [ -n "$TESTED" ]; then refuse_old_libraries; else update_libraries /var/lib/dpkg/info; fi
