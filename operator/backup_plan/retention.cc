@@ -1,6 +1,8 @@
 #include "operator/backup_plan/retention.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "backup/contract/contract.h"
@@ -29,24 +31,24 @@ Backup ToRetentionBackup(const api::EtcdBackup& run) {
   return out;
 }
 
-// The cluster IDs that restores have replaced are on record, newest last. A re-created cluster may
-// not know the oldest ones. Each ID has two eras, because a quorum recovery also sets the revision
-// back.
+// The sources of restores come first, in the order of their timelines. Then come the cluster IDs
+// that restores have replaced, which are on record, newest last. A re-created cluster may not know
+// the oldest ones. Each ID has two eras, because a quorum recovery also sets the revision back.
 std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::EtcdCluster& cluster,
                      const model::History& history) {
   const std::vector<std::string>& past = history.last_restore.past;
-  const auto found = std::ranges::find(past, run.status.cluster_id);
+  const std::vector<model::Timeline>& timelines = history.timelines;
+  const std::string& id = run.status.cluster_id;
+  const auto found = std::ranges::find(past, id);
   const std::string current = model::RecordedClusterId(cluster, history);
-  if (found == past.end() && !current.empty() && run.status.cluster_id != current) {
+  if (found == past.end() && !current.empty() && id != current) {
     // The source of a restore is later than its own ancestors, whatever their clocks said.
-    const auto is_source = [&](const model::Timeline& timeline) {
-      return timeline.source_cluster == run.status.cluster_id;
-    };
-    return !run.status.cluster_id.empty() && std::ranges::any_of(history.timelines, is_source) ? 1
-                                                                                               : 0;
+    const auto last = std::ranges::find(timelines.rbegin(), timelines.rend(), id,
+                                        &model::Timeline::source_cluster);
+    return id.empty() ? 0 : timelines.rend() - last;
   }
   const bool later = history.recovered_at && run.status.completion_time >= history.recovered_at;
-  return 2 * (found - past.begin() + 1) + (later ? 1 : 0);
+  return std::ssize(timelines) + 2 * (found - past.begin() + 1) + (later ? 1 : 0);
 }
 
 // Whether the backup may have writes that the cluster lacks, and that the user has not given up.
@@ -125,7 +127,13 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
   const model::History history = model::HistoryOf(cluster);
   const std::optional<Time> recovered = history.recovered_at;
   const std::string timeline = model::CurrentTimelineId(history);
-  const auto eras = 2 * (std::ssize(history.last_restore.past) + 2);  // EraOf() is less than this
+  // EraOf() is less than this.
+  const auto eras = std::ssize(history.timelines) + 2 * (std::ssize(history.last_restore.past) + 2);
+  std::map<std::string, std::set<std::string>> inherited;  // by store
+  for (const api::EtcdBackup& run : runs) {
+    const std::string& store = run.spec.store_ref.name;
+    if (!inherited.contains(store)) inherited[store] = model::InheritedUids(cluster, store, runs);
+  }
   for (const api::EtcdBackup& run : runs) {
     if (run.meta.deleted || !run.status.completion_time) continue;
     // With a selector, the newest run is the only record that its time was served.
@@ -135,8 +143,7 @@ std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
     const std::string& uid = run.status.cluster_uid;
     const bool ours =
         run.status.phase == api::BackupPhase::kCompleted &&
-        (api::HadUid(cluster, uid) ||
-         model::InheritedUids(cluster, run.spec.store_ref.name, runs).contains(uid)) &&
+        (api::HadUid(cluster, uid) || inherited[run.spec.store_ref.name].contains(uid)) &&
         run.spec.deletion_policy == api::Reclaim::kDelete;
     if (!ours || MayBeOfOtherCopy(run, schedule, cluster, history.position)) continue;
     good.push_back(ToRetentionBackup(run));

@@ -76,6 +76,22 @@ TEST_F(ForkedRetentionTest, TheOnlyBackupOfTheCurrentTimelineStays) {
   EXPECT_EQ(Deleted(runs), "day-1 day-4 ");
 }
 
+// The clock of the second source was slow.
+TEST_F(ForkedRetentionTest, OfTwoSourcesOfRestoresTheLaterOneKeepsItsBackup) {
+  cluster_.status.cluster_id = "d00d";
+  const auto restore = [](const char* id, const char* source) {
+    return backup_contract::Timeline{.id = id,
+                                     .cause = backup_contract::kCauseRestore,
+                                     .start = api::FormatTime(kFirstDay + std::chrono::days(3)),
+                                     .source_cluster = source};
+  };
+  cluster_.meta.annotations["quorate.dev/timelines"] =
+      backup_contract::FormatTimelines({restore("t2", "cafe"), restore("t3", "beef")});
+  std::vector<api::EtcdBackup> runs = {RunOfDay(2, 900), RunOfDay(1, 800)};
+  runs[1].status.cluster_id = "beef";
+  EXPECT_EQ(Deleted(runs), "day-2 ");
+}
+
 // The cluster was restored from volume snapshots that are older than its last backup.
 TEST_F(ForkedRetentionTest, AClusterWithANewUidKeepsItsOwnBackupAndExpiresTheOlderOnes) {
   const std::string identity = api::MakeIdentityRecord(cluster_, "u");
