@@ -36,11 +36,7 @@ std::optional<std::string> DescribeReplacement(const View& view, const Plan& pla
     const api::LeaveSpec& leave = *member.slot->object.spec.leave;
     if (leave.reason != api::SlotReason::kReplace) continue;
     if (member.listed) return DescribeRemoval(member.name, leave.message);
-    const auto replaces = [&](const Slot& slot) {
-      return slot.object.spec.replaces == member.name;
-    };
-    const bool is_vacant = view.active() < view.spec().replicas &&
-                           std::ranges::none_of(view.observed().slots, replaces);
+    const bool is_vacant = view.active() < view.spec().replicas && !IsReplaced(view, member);
     if (is_vacant || (member.pod() && !member.pod()->node_silent_since) ||
         (member.volume() && plan.member == member.name && plan.operation == Operation::kReplace))
       vacancy = DescribeRemoval(member.name, leave.message);
@@ -84,6 +80,14 @@ bool IsRepair(const Plan& plan) {
     default:
       return false;
   }
+}
+
+bool IsReplaced(const View& view, const MemberView& gone) {
+  return std::ranges::any_of(view.observed().slots, [&](const Slot& slot) {
+    const api::MemberSpec& spec = slot.object.spec;
+    const bool has_given_up = spec.leave && spec.leave->reason == api::SlotReason::kStuck;
+    return spec.replaces == gone.name && !has_given_up;
+  });
 }
 
 bool IsNewReplacement(const MemberView& member) {

@@ -16,6 +16,9 @@ void StatePurpose(const View& view, Plan& plan);
 // Whether the plan is of a kind that repairs a failure.
 bool IsRepair(const Plan& plan);
 
+// Whether a new member has taken the place of this one, and has not failed to join.
+bool IsReplaced(const View& view, const MemberView& gone);
+
 // Whether the member was created to replace a failed one, and has not been ready yet.
 bool IsNewReplacement(const MemberView& member);
 

@@ -272,7 +272,7 @@ Result<TaskResult> ActReplacement(const TaskContext& context, api::TaskStatus& s
   std::string successor = "a new member";
   for (const api::EtcdMember& slot : TRY(ListObjects<api::EtcdMember>(
            context.live, resources::kEtcdMembers, context.cluster.meta.namespace_name))) {
-    if (slot.spec.replaces == step.member) successor = slot.meta.name;
+    if (slot.spec.replaces == step.member && !slot.spec.leave) successor = slot.meta.name;
   }
   step.outcome = TaskOutcome::kDone;
   step.message = "was removed";

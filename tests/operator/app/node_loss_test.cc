@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "operator/api/names.h"
 #include "tests/operator/app/scene.h"
 
@@ -83,6 +85,30 @@ TEST_F(NodeLossTest, TheArchiveContinuesOnAnotherNodeAndAShortOutageReplacesNoMe
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
   EXPECT_EQ(scene_.Ids(), members);
   EXPECT_EQ(kube::Uid(scene_.Get(resources::kPods, "a-archive")), successor);
+}
+
+TEST_F(NodeLossTest, ARepairIsNotCalledScalingWhenTheNodeOfTheNewMemberFailsToo) {
+  for (const char* node : {"spare-1", "spare-2"}) scene_.nodes.AddNode(node);
+  const std::vector<std::string> before = scene_.Names(resources::kEtcdMembers);
+  std::set<std::string> summaries;
+  scene_.after_each_second = [&] {
+    summaries.insert(kube::Text(scene_.Cluster(), "/status/summary"));
+  };
+  scene_.nodes.StopNode(NodeOf(before.front()));
+  std::string learner;
+  ASSERT_TRUE(scene_.Until(
+      [&] {
+        for (const std::string& member : scene_.Names(resources::kEtcdMembers)) {
+          if (std::ranges::count(before, member) == 0) learner = member;
+        }
+        return !learner.empty() && !NodeOf(learner).empty();
+      },
+      3000));
+  scene_.nodes.StopNode(NodeOf(learner));
+  scene_.Pass(1200);
+  EXPECT_EQ(scene_.Ids().size(), 3U) << scene_.Diagnostics();
+  EXPECT_FALSE(scene_.Ids().contains(learner));
+  EXPECT_THAT(summaries, testing::Each(testing::Not(HasSubstr("ScalingUp"))));
 }
 
 TEST_F(NodeLossTest, AnArchiverThatWasEvictedWhileTheOperatorWasDownIsReplaced) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "operator/cluster/plan/addresses.h"
+#include "operator/cluster/plan/purpose.h"
 #include "operator/cluster/plan/rules/migration.h"
 
 namespace quorate::op::plan {
@@ -17,11 +18,7 @@ std::string VacantPlace(const View& view) {
     if (!gone.leaving) continue;
     const api::SlotReason reason = gone.slot->object.spec.leave->reason;
     if (reason != api::SlotReason::kReplace && reason != api::SlotReason::kRemovedByHand) continue;
-    const bool taken =
-        std::any_of(view.members().begin(), view.members().end(), [&](const MemberView& member) {
-          return member.slot && member.slot->object.spec.replaces == gone.name;
-        });
-    if (!taken) return gone.name;
+    if (!IsReplaced(view, gone)) return gone.name;
   }
   return "";
 }
