@@ -87,7 +87,10 @@ Result<std::optional<FleetLink>> FleetDirectory::FindCrossNamespace(
     const bool matters = before && (!before->defaults.json.empty() || WaitsForTurn(cluster));
     return matters ? std::optional(Lost(*before, why)) : std::nullopt;
   };
-  if (own.empty()) return lost("no longer exists");
+  const char* const why_not_found = before && !before->name.starts_with(own + "/")
+                                        ? "is not in the namespace of this operator"
+                                        : "no longer exists";
+  if (own.empty()) return lost(why_not_found);
   bool still_exists = false;
   std::optional<api::Labels> labels;
   for (const auto& [name, fleet] : *TRY(FleetsIn(own))) {
@@ -105,7 +108,7 @@ Result<std::optional<FleetLink>> FleetDirectory::FindCrossNamespace(
         model::Selects(fleet->spec.selector, cluster))
       return std::optional(Selected(full_name, fleet));
   }
-  return lost(still_exists ? "no longer selects the cluster" : "no longer exists");
+  return lost(still_exists ? "no longer selects the cluster" : why_not_found);
 }
 
 Result<FleetMembership> FleetDirectory::MembershipOf(const api::EtcdCluster& cluster) {
@@ -120,13 +123,21 @@ std::string NameInFleet(const api::EtcdFleet& fleet, const api::EtcdCluster& clu
   return kube::ToString({cluster.meta.namespace_name, cluster.meta.name});
 }
 
-bool IsSkipped(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster) {
+std::vector<std::string> ListSkipped(const api::EtcdFleet& fleet) {
   const auto skip = fleet.meta.annotations.find(std::string(kAnnotationSkip));
-  if (skip == fleet.meta.annotations.end()) return false;
-  const std::string name = NameInFleet(fleet, cluster);
-  return std::ranges::any_of(strings::Split(skip->second, ','), [&](const std::string& one) {
-    return strings::Trim(one, " \t\r\n") == name;
-  });
+  if (skip == fleet.meta.annotations.end()) return {};
+  const std::string own = fleet.meta.namespace_name + "/";
+  std::vector<std::string> names;
+  for (const std::string& entry : strings::Split(skip->second, ',')) {
+    std::string_view name = strings::Trim(entry, " \t\r\n");
+    if (!fleet.spec.namespace_selector && name.starts_with(own)) name.remove_prefix(own.size());
+    if (!name.empty()) names.emplace_back(name);
+  }
+  return names;
+}
+
+bool IsSkipped(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster) {
+  return std::ranges::count(ListSkipped(fleet), NameInFleet(fleet, cluster)) > 0;
 }
 
 bool WaitsForTurn(const api::EtcdCluster& cluster) {

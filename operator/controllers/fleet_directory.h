@@ -64,6 +64,7 @@ class FleetDirectory {
 
 // The name of one of the fleet's clusters in its status and annotations.
 std::string NameInFleet(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster);
+std::vector<std::string> ListSkipped(const api::EtcdFleet& fleet);
 bool IsSkipped(const api::EtcdFleet& fleet, const api::EtcdCluster& cluster);
 bool WaitsForTurn(const api::EtcdCluster& cluster);
 // Whether the fleet lets the cluster restart healthy members now.

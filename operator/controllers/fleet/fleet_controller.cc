@@ -28,11 +28,6 @@ bool Has(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-const api::Condition* HeldUpdate(const api::EtcdCluster& cluster) {
-  const api::Condition* waits = status::FindCondition(cluster.status.conditions, "UpdateWaits");
-  return waits != nullptr && waits->status == api::ConditionStatus::kTrue ? waits : nullptr;
-}
-
 bool IsClusterReady(const api::EtcdCluster& cluster) {
   return status::IsTrue(cluster.status.conditions, "Ready");
 }
@@ -45,7 +40,7 @@ bool NeedsTurn(const api::EtcdCluster& cluster) {
   if (!cluster.status.update.failed.empty()) return true;  // it was rolled back
   if (cluster.status.plan.operation != api::Operation::kNone) return true;
   if (std::ranges::any_of(cluster.status.update.tasks, &api::TaskAdmission::admitted)) return true;
-  if (HeldUpdate(cluster) != nullptr) return WaitsForTurn(cluster);
+  if (status::IsTrue(cluster.status.conditions, "UpdateWaits")) return WaitsForTurn(cluster);
   return !IsClusterReady(cluster) || cluster.status.updated_replicas < cluster.status.replicas;
 }
 
@@ -80,18 +75,25 @@ std::vector<Member> MembersOf(const api::EtcdFleet& fleet,
   return members;
 }
 
+// A turn that ends goes to the next name, so clusters that change often cannot keep others waiting.
 std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
                                    const std::vector<Member>& members) {
   std::vector<std::string> turns;
-  for (const Member& member : members) {
+  std::size_t next = 0;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const Member& member = members[i];
+    if (!Has(fleet.status.updating, member.name)) continue;
     const bool is_idle = member.waits_for_other_fleet && WaitsForTurn(*member.cluster) &&
                          IsClusterReady(*member.cluster);
-    if (Has(fleet.status.updating, member.name) && NeedsTurn(*member.cluster) &&
-        !member.is_skipped && !is_idle)
+    if (NeedsTurn(*member.cluster) && !member.is_skipped && !is_idle) {
       turns.push_back(member.name);
+    } else {
+      next = i + 1;
+    }
   }
   const auto most = static_cast<std::size_t>(std::max(fleet.spec.max_updating, 0));
-  for (const Member& member : members) {
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const Member& member = members[(next + i) % members.size()];
     const bool is_due = WaitsForTurn(*member.cluster) && !member.cluster->meta.deleted &&
                         !member.is_skipped && !member.waits_for_other_fleet;
     if (turns.size() < most && is_due && !Has(turns, member.name)) turns.push_back(member.name);
@@ -161,7 +163,8 @@ std::string DescribeRollout(const api::EtcdFleet& fleet, const api::FleetStatus&
     if (member.is_skipped) skipped += member.name + ",";
   }
   return text + "; the rollout has stopped at " + broken->name +
-         ". Correct spec.defaults, or go on without that cluster: kubectl -n " +
+         ". If spec.defaults broke it, correct them, or the next cluster breaks too. If the cause "
+         "is in that cluster, go on without it: kubectl -n " +
          fleet.meta.namespace_name + " annotate --overwrite etcdfleet " + fleet.meta.name + " " +
          std::string(kAnnotationSkip) + "=" + skipped + broken->name;
 }
@@ -204,6 +207,17 @@ Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& statu
                                   std::string(kAnnotationSkip))};
 }
 
+std::string DescribeUnknownSkips(const api::EtcdFleet& fleet, const std::vector<Member>& members) {
+  std::vector<std::string> unknown = ListSkipped(fleet);
+  std::erase_if(unknown, [&](const std::string& name) {
+    return std::ranges::count(members, name, &Member::name) > 0;
+  });
+  if (unknown.empty()) return "";
+  return std::string(kAnnotationSkip) +
+         " names clusters that are not in this fleet: " + NamesOf(unknown) +
+         (fleet.spec.namespace_selector ? " (write NAMESPACE/NAME); " : "; ");
+}
+
 // It keeps its valid defaults and its turns, and selects nothing.
 FleetReport Refuse(const api::EtcdFleet& fleet, Readiness readiness) {
   FleetReport report{{}, std::move(readiness)};
@@ -244,6 +258,7 @@ FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdClu
   }
   status.namespaces = static_cast<std::int32_t>(namespaces.size());
   report.readiness = ReadinessOf(fleet, status, members);
+  report.readiness.message.insert(0, DescribeUnknownSkips(fleet, members));
   if (!error.empty()) {
     report.readiness = {false, "InvalidDefaults",
                         error + "; the clusters keep their current defaults"};

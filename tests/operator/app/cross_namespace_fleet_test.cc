@@ -272,6 +272,18 @@ TEST_F(CrossNamespaceFleetTest, DeletingTheFleetDoesNotReleaseAStoppedRollout) {
   EXPECT_EQ(disrupted_.size(), 1U);
 }
 
+TEST_F(CrossNamespaceFleetTest, AnOperatorInAnotherNamespaceDoesNotCallTheFleetDeleted) {
+  Start(1, 1);
+  SetDefaults(kGoodDefaults);
+  ASSERT_TRUE(Reaches(kGoodFlag, 1)) << Fleet();
+  scene_.operator_namespace = "other";
+  scene_.StartOperator();
+  scene_.Pass(120);
+  EXPECT_THAT(kube::Text(StatusOf("t000"), "/fleet/problem"),
+              HasSubstr("is not in the namespace of this operator"));
+  EXPECT_EQ(CountPods(kGoodFlag), 1);
+}
+
 TEST_F(CrossNamespaceFleetTest, ItTakesOverTheFieldsOfADeletedLocalFleet) {
   Start(1, 1);
   Put(resources::kEtcdFleets, {"t000", "own"}, {{"defaults", {{"config", {{"maxTxnOps", 600}}}}}});

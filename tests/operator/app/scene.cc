@@ -109,7 +109,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.options.pod_name = name;
   wiring.identity = name;
   wiring.image = own_image;
-  wiring.options.pod_namespace = "quorate-system";
+  wiring.options.pod_namespace = operator_namespace;
   wiring.options.namespaces = watched_namespaces;
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;

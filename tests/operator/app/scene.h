@@ -70,11 +70,12 @@ class Scene {
   kube::ObjectRef cluster_ref = kRef;
   // Modifies a member's status response; may be empty.
   std::function<void(MemberReport&)> amend_answer;
-  std::function<void()> after_each_second;       // for invariants; may be empty
-  std::function<std::string()> archiver_status;  // what an archive pod reports; may be empty
-  model::OperatorImage own_image{"quorate"};     // of the operators that start from now on
-  bool blocks_client_ports = false;              // for the operator, as a NetworkPolicy would
-  std::vector<std::string> watched_namespaces;   // of the operators that start from now on
+  std::function<void()> after_each_second;            // for invariants; may be empty
+  std::function<std::string()> archiver_status;       // what an archive pod reports; may be empty
+  model::OperatorImage own_image{"quorate"};          // of the operators that start from now on
+  bool blocks_client_ports = false;                   // for the operator, as a NetworkPolicy would
+  std::vector<std::string> watched_namespaces;        // of the operators that start from now on
+  std::string operator_namespace = "quorate-system";  // likewise
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator has looped without ever becoming idle

@@ -73,6 +73,29 @@ TEST(FleetReportTest, AClusterKeepsItsTurnUntilItIsReadyWithTheNewSpec) {
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), later).status.updating, ElementsAre("a"));
 }
 
+TEST(FleetReportTest, ClustersThatChangeOftenDoNotKeepALaterOneWaiting) {
+  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kAsking),
+                                                  ClusterThat("b", Activity::kReady),
+                                                  ClusterThat("c", Activity::kAsking)};
+  EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("c"));
+}
+
+TEST(FleetReportTest, ASkippedNameThatMatchesNoClusterIsReported) {
+  api::EtcdFleet fleet = Fleet(2);
+  fleet.meta.namespace_name = "db";
+  fleet.meta.annotations["quorate.dev/skip"] = "a, db/b,typo,other/c,";
+  std::vector<api::EtcdCluster> clusters;
+  for (const char* name : {"a", "b", "c"})
+    clusters.emplace_back(ClusterThat(name, Activity::kAsking)).meta.namespace_name = "db";
+  const fleet::FleetReport local = fleet::ReportOn(fleet, clusters);
+  EXPECT_THAT(local.status.updating, ElementsAre("c"));
+  EXPECT_THAT(local.readiness.message, HasSubstr("not in this fleet: typo, other/c;"));
+  fleet.spec.namespace_selector.emplace();
+  const fleet::FleetReport cross = fleet::ReportOn(fleet, clusters);
+  EXPECT_EQ(cross.status.waiting, 2);
+  EXPECT_THAT(cross.readiness.message, HasSubstr("a, typo, other/c (write NAMESPACE/NAME)"));
+}
+
 TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersUpdate) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kWindow),
                                                   ClusterThat("b", Activity::kAsking)};
