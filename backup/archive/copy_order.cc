@@ -85,23 +85,23 @@ bool HasDecidedOn(const RankedCopy& one, const RankedCopy& other) {
 // decision stands unless a cluster with those writes has declined the deciding one, and the copy
 // that was declined had not done the same.
 bool IsOverruled(const RankedCopies& copies, const RankedCopies& declined, const RankedCopy& one) {
+  if (std::ranges::count(declined, &one) > 0) return true;
+  RankedCopies holders;  // of its writes
+  RankedCopies others;
+  for (const RankedCopy* copy : copies)
+    (HasEveryWrite(*copy, one) ? holders : others).push_back(copy);
   const auto is_reversed = [&](const RankedCopy& decider) {
-    return std::ranges::any_of(copies, [&](const RankedCopy* other) {
-      return HasDecidedAgainst(*other, decider) && HasEveryWrite(*other, one);
-    });
+    return std::ranges::any_of(holders, [&](auto* by) { return HasDecidedAgainst(*by, decider); });
   };
   return std::ranges::any_of(declined, [&](const RankedCopy* other) {
+    // The records may show only step by step that it has the writes.
+    const auto passes_writes_on = [&](auto* via) { return HasEveryWrite(*other, *via); };
     const auto does_without = [&](const RankedCopy* decider) {
-      return HasDecidedAgainst(*decider, *other) && !HasEveryWrite(*decider, one) &&
+      return HasDecidedAgainst(*decider, *other) &&
              (HasDiscardedWrites(*other, *decider) || !is_reversed(*decider));
     };
-    // The records may show only step by step that it has the writes.
-    const auto passes_writes_on = [&](const RankedCopy* via) {
-      return HasEveryWrite(*via, one) && HasEveryWrite(*other, *via);
-    };
-    return other == &one ||
-           (!HasDecidedOn(one, *other) && std::ranges::any_of(copies, does_without) &&
-            std::ranges::any_of(copies, passes_writes_on));
+    return std::ranges::any_of(holders, passes_writes_on) && !HasDecidedOn(one, *other) &&
+           std::ranges::any_of(others, does_without);
   });
 }
 
