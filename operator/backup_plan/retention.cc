@@ -42,10 +42,10 @@ std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::EtcdCluster& cluster
   const auto found = std::ranges::find(past, id);
   const std::string current = model::RecordedClusterId(cluster, history);
   if (found == past.end() && !current.empty() && id != current) {
-    // The source of a restore is later than its own ancestors, whatever their clocks said.
-    const auto last = std::ranges::find(timelines.rbegin(), timelines.rend(), id,
-                                        &model::Timeline::source_cluster);
-    return id.empty() ? 0 : timelines.rend() - last;
+    // The source of a restore is later than its own ancestors, whatever their clocks said. Only
+    // its first use shows that: a later restore may have gone back to it, and may have been undone.
+    const auto first = std::ranges::find(timelines, id, &model::Timeline::source_cluster);
+    return id.empty() || first == timelines.end() ? 0 : first - timelines.begin() + 1;
   }
   const bool later = history.recovered_at && run.status.completion_time >= history.recovered_at;
   return std::ssize(timelines) + 2 * (found - past.begin() + 1) + (later ? 1 : 0);

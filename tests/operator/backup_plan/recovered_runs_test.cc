@@ -90,6 +90,9 @@ TEST_F(ForkedRetentionTest, OfTwoSourcesOfRestoresTheLaterOneKeepsItsBackup) {
   std::vector<api::EtcdBackup> runs = {RunOfDay(2, 900), RunOfDay(1, 800)};
   runs[1].status.cluster_id = "beef";
   EXPECT_EQ(Deleted(runs), "day-2 ");
+  cluster_.meta.annotations["quorate.dev/timelines"] = backup_contract::FormatTimelines(
+      {restore("t2", "cafe"), restore("t3", "beef"), restore("t4", "cafe")});
+  EXPECT_EQ(Deleted(runs), "day-2 ") << "going back to the first source does not make it newer";
 }
 
 // The cluster was restored from volume snapshots that are older than its last backup.
