@@ -162,6 +162,10 @@ func readinessOf(pod corev1.Pod) corev1.PodCondition {
 
 // whyStatusIsOutdated compares the status with the pods, because most users may not look at the operator.
 func whyStatusIsOutdated(ctx context.Context, c *client, of *cluster, now time.Time) string {
+	remedy := "Check that the operator is running."
+	if ready := of.Status.Conditions.find("Ready"); ready != nil && (ready.Reason == "InvalidSpec" || ready.Reason == "NotObserved") {
+		remedy = "The operator looks at the members again when the problem below is solved."
+	}
 	all, _ := memberPods(ctx, c, of.Metadata.Name)
 	for _, pod := range all {
 		readiness := readinessOf(pod)
@@ -170,8 +174,7 @@ func whyStatusIsOutdated(ctx context.Context, c *client, of *cluster, now time.T
 			return member.Name == pod.Name && member.Ready
 		})
 		if listedAsReady && readiness.Status == corev1.ConditionFalse && now.Sub(since) > statusDelayMax {
-			return fmt.Sprintf("This status is out of date: the pod %s became unready at %s. Check that the operator is running.",
-				pod.Name, formatTime(since, now))
+			return fmt.Sprintf("This status is out of date: the pod %s became unready at %s. %s", pod.Name, formatTime(since, now), remedy)
 		}
 	}
 	return ""

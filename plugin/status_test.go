@@ -44,6 +44,8 @@ func TestStatusSaysWhenNoOperatorHasNoticedAPod(t *testing.T) {
 	api.statusLacks(outdated)
 	setPod("False", time.Hour)
 	api.run("status c", 0, outdated, "c-a", "operator is running")
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: true}], conditions: [{type: Ready, reason: InvalidSpec}]}")
+	api.run("status c", 0, outdated, "the problem below")
 	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: false}]}")
 	api.statusLacks(outdated)
 }
