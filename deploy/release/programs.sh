@@ -43,7 +43,8 @@ refuse_other_compiler() {
   [ -e "$BUILD/CMakeCache.txt" ] || return 0
   compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$BUILD/CMakeCache.txt")
   is_debian_file "$compiler" ||
-    die "$BUILD uses $compiler, but the packages need Debian's. Remove that directory, and run the gate through deploy/debian13.sh"
+    die "the build uses $compiler, but the packages need Debian's compiler. Start again:" \
+      "deploy/debian13.sh rm -rf build/release && deploy/debian13.sh tests/run.sh --slow release"
 }
 
 # An update would change the programs that have passed, so it must come before the gate.
