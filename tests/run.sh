@@ -106,9 +106,31 @@ install_packages() {
   "$ROOT/deploy/packages.sh" "${groups[@]}" >&2
 }
 
+# selects_part PATTERN: whether the slow parts to run include one whose name matches.
+selects_part() {
+  local name tier wanted
+  [[ $TIER == slow && ${#SHARD[@]} == 0 ]] || return 1  # only the runner knows the parts of a shard
+  while read -r name _ tier _; do
+    [[ $name =~ ^($1) ]] || continue
+    [ ${#SLOW_PARTS[@]} -gt 0 ] || return 0
+    for wanted in "${SLOW_PARTS[@]}"; do
+      [[ $name. != "$wanted".* && $tier != "${wanted/#release/gate}" ]] || return 0
+    done
+  done <"$ROOT/tests/tiers/slow.txt"
+  return 1
+}
+
 check_space() {
   local -A build_mb=([default]=2200 [extended]=3500 [both]=3500 [slow]=3500)
-  local sizes=("$BUILD" "${build_mb[$TIER]}" "${QUORATE_CACHE:-$HOME/.cache/quorate}" 800)
+  local -A other_builds=([tsan]='3500 sanitizers.thread' [asan]='4500 sanitizers.address' [fuzz]='3000 fuzz'
+    [debian13]='1400 debian13|judges|storage_faults|e2e.release$')
+  local sizes=("$BUILD" "${build_mb[$TIER]}") cache_mb=800 name
+  for name in "${!other_builds[@]}"; do
+    selects_part "${other_builds[$name]#* }" || continue
+    sizes+=("$ROOT/build/$name" "${other_builds[$name]%% *}")
+    [ "$name" != debian13 ] || cache_mb=5000  # it then has a Debian 13
+  done
+  sizes+=("${QUORATE_CACHE:-$HOME/.cache/quorate}" "$cache_mb")
   [ -z "$E2E" ] || sizes+=("$(state_root)/e2e" 1000)
   need_space "${sizes[@]}"
 }

@@ -33,6 +33,14 @@ fake uname Darwin
 refuses 'this is Darwin' check_system "$WORK/none"
 fake uname aarch64 && fake go go1.19
 refuses 'is aarch64' check_system "$WORK/debian"
+fake uname Linux && fake df 'header; echo /dev/full 9000 8950 50 99% /disk'
+lacks_space() {  # lacks_space DIRECTORIES PART
+  if QUORATE_CHECK_SPACE='' timeout 60 "$ROOT/tests/run.sh" --pods processes --slow "$2" >"$WORK/out" 2>&1; then die "$2 ran"; fi
+  grep -q "not enough disk space: $1 will need" "$WORK/out" || die "$2: $(cat "$WORK/out")"
+}
+lacks_space '.*build/tsan.*' nightly
+lacks_space '.*build/release, [^,]*build/debian13, [^,]*, [^,]*' release
+lacks_space '[^,]*build/release, [^,]*, [^,]*' full.planner
 # The system is checked before Go, also by a bash without EPOCHREALTIME.
 fake uname Darwin
 for script in deploy/quickstart.sh tests/run.sh; do
