@@ -20,6 +20,10 @@ struct ControlLoops::Source {
   Store* store = nullptr;
   const Reflector* may_be_forbidden = nullptr;
 
+  void Waive(Reflector& reflector) {
+    reflector.ExpectRefusal();
+    may_be_forbidden = &reflector;
+  }
   bool IsWaived(const Reflector& reflector) const {
     return &reflector == may_be_forbidden && reflector.access().forbidden;
   }
@@ -115,7 +119,7 @@ void ControlLoops::WatchOwnNamespace(const kube::Resource& resource) {
   const std::string& own = options_.own_namespace;
   if (own.empty() || IsWatched(own)) return;
   Source& source = SourceOf(resource);
-  source.may_be_forbidden = &AddReflector(source, own);
+  source.Waive(AddReflector(source, own));
 }
 
 ControlLoops::Source& ControlLoops::SourceOf(const kube::Resource& resource) {
@@ -133,7 +137,7 @@ void ControlLoops::MarkOptional(const kube::Resource& resource) {
 void ControlLoops::AllowForbidden(const kube::Resource& resource) {
   CHECK(!resource.namespaced);
   Source& source = SourceOf(resource);
-  source.may_be_forbidden = source.reflectors.front().get();
+  source.Waive(*source.reflectors.front());
   caches_.Guard(resource, [&source]() -> Status {
     if (!source.IsWaived(*source.may_be_forbidden)) return {};
     return Error{Code::kPermissionDenied,

@@ -138,6 +138,11 @@ void Reflector::Note(const Error& error) {
   if (kube::IsGone(error)) return;  // normal: the informer lists again
   MutexLock lock(mutex_);
   if (trouble_ == error.message) return;  // already in the log
+  if (expects_refusal_ && kube::IsForbidden(error)) {
+    log::Info("may not read these objects, and works without them",
+              {{"resource", informer_.options().resource.plural}});
+    return;
+  }
   log::Warn("cannot list or watch objects; retrying",
             {{"resource", informer_.options().resource.plural}, {"error", error.message}});
 }

@@ -38,6 +38,9 @@ class Reflector {
   // Makes a waiting Step() return at once; later calls do nothing.
   void Stop();
 
+  // The operator works without these objects, so a refusal is no warning. Call it before Step().
+  void ExpectRefusal() { expects_refusal_ = true; }
+
   bool synced() const { return synced_; }
   std::string trouble() const;
   Access access() const;
@@ -56,6 +59,7 @@ class Reflector {
   Informer informer_;
   Store& store_;
   const OnChange on_change_;
+  bool expects_refusal_ = false;
   std::atomic<bool> synced_{false};
   mutable Mutex mutex_;
   Condition stopping_;
