@@ -74,7 +74,8 @@ func whyFiguresAreMissing(c *cluster, failures map[string]error) string {
 			return "Lag and sizes need the permission to get pods/proxy in this namespace."
 		case member.Ready:
 			return fmt.Sprintf("Lag and sizes of %s could not be read: %v\n"+
-				"The API server must be able to reach port %s of the pods; check firewalls and NetworkPolicies.", member.Name, err, metricsPort)
+				"The member may have just failed, or the API server cannot reach port %s of the pods; check firewalls and NetworkPolicies.",
+				member.Name, err, metricsPort)
 		}
 	}
 	return ""

@@ -71,6 +71,9 @@ func nextCommand(c *cluster, pending []approval) string {
 		if strings.HasSuffix(command, " --force") {
 			return "see Status" // which says when that is safe
 		}
+		if strings.HasPrefix(command, "kubectl delete node") {
+			return "if the node will not come back, power it off and run: " + command
+		}
 		return command
 	}
 	switch {

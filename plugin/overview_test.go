@@ -12,7 +12,8 @@ func TestStatusAnswersThreeQuestionsFirst(t *testing.T) {
 			"Serving: yes", "Backed up: until 2020-01-01T00:00:00Z", "backups are failing", "Next: see Warning"},
 		"{conditions: [" + available + "], members: [{name: c-1, alarms: [NOSPACE]}]}": {"Serving: reads only"},
 		"{conditions: [" + down + "], message: 'waiting for n2; run: kubectl delete node n2'}": {
-			"Serving: no", "Backed up: no backup is known", "Next: kubectl delete node n2"},
+			"Serving: no", "Backed up: no backup is known", "power it off and run: kubectl delete node n2"},
+		"{conditions: [" + down + "], message: 'if it is lost, run: kubectl delete pvc p'}": {"Next: kubectl delete pvc p"},
 		"{conditions: [" + available + "], message: 'only if n2 is powered off, run: kubectl delete pod p --force'}": {
 			"Next: see Status"},
 		"{conditions: [" + down + "], choices: [{id: plan-a, action: Recover, revision: 7, loses: NothingKnown}]}": {

@@ -59,7 +59,7 @@ wait_for "the status names the node" 120 says c node3
 wait_writes c
 kn delete pvc "$victim-data" --wait=false >/dev/null
 kn delete pod "$victim" >/dev/null
-wait_for "the next command deletes the node" 90 answers c Next '^kubectl delete node node3$'
+wait_for "the next command deletes the node" 90 answers c Next 'run: kubectl delete node node3$'
 message=$(status_of c .status.message)
 tell "$(wc -w <<<"$message") words: $message"
 [ "$(wc -w <<<"$message")" -le 30 ] || fail "the message is too long"
