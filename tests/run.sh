@@ -122,7 +122,7 @@ selects_part() {
 
 check_space() {
   local -A build_mb=([default]=2200 [extended]=3500 [both]=3500 [slow]=3500)
-  local -A other_builds=([tsan]='3500 sanitizers.thread' [asan]='4500 sanitizers.address' [fuzz]='3000 fuzz'
+  local -A other_builds=([tsan]='4000 sanitizers.thread' [asan]='6000 sanitizers.address' [fuzz]='1200 fuzz'
     [debian13]='1400 debian13|judges|storage_faults|e2e.release$')
   local sizes=("$BUILD" "${build_mb[$TIER]}") cache_mb=800 name
   for name in "${!other_builds[@]}"; do
