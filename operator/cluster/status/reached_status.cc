@@ -34,11 +34,13 @@ api::Quantity ReachedSize(const plan::View& view) {
   return reached;
 }
 
-bool RunsWantedVersion(const plan::View& view) {
+// Within the version that was reached, an image of an earlier one is a rollback, and counts too.
+bool RunsWantedVersion(const plan::View& view, const api::ReachedStatus& reached) {
+  const std::string& version = view.spec().version;
   return std::ranges::any_of(view.members(), [&](const plan::MemberView& member) {
     return member.pod() != nullptr && !member.pod()->other_image &&
            member.pod()->server == api::ServerKind::kQuorate && member.server() != nullptr &&
-           !plan::IsOlderMinor(member.server()->version, view.spec().version);
+           (version == reached.version || !plan::IsOlderMinor(member.server()->version, version));
   });
 }
 
@@ -108,7 +110,7 @@ api::ReachedStatus NextReached(const plan::View& view) {
   }
   if (spec.server == api::ServerKind::kEtcd) {
     RecordVersion({}, reached);  // etcd has a downgrade of its own
-  } else if (RunsWantedVersion(view) && !api::IsBehind(spec.version, reached)) {
+  } else if (RunsWantedVersion(view, reached) && !api::IsBehind(spec.version, reached)) {
     RecordVersion(spec, reached);
   }
   // After an in-place restore, spec.bootstrap has that restore's source.
@@ -132,10 +134,12 @@ std::vector<api::Violation> KeptValues(const plan::Desired& desired) {
                                              "restore a backup into a new cluster"});
   }
   if (api::IsBehind(desired.written_version, status.reached)) {
-    kept.push_back(
-        {"spec.version",
-         "stays " + status.reached.version +
-             ", because members cannot return to an earlier minor version; set that version"});
+    kept.push_back({"spec.version",
+                    "stays " + status.reached.version +
+                        " with its image, because it cannot go back to an earlier minor version; "
+                        "set " +
+                        status.reached.version +
+                        " again, and roll members back with spec.image.tag"});
   }
   return kept;
 }

@@ -115,6 +115,23 @@ TEST_F(OperatorImageTest, AnEarlierReleaseKeepsItsTagUntilTheMemberIsUpdated) {
   EXPECT_EQ(Image(Member()), "quorate:0.1.1");
 }
 
+TEST_F(OperatorImageTest, LoweringTheVersionAfterARollbackByTagDoesNotUndoTheRollback) {
+  scene_.amend_answer = [](MemberReport& report) {
+    if (!report.version.empty()) report.version = report.server.version = "0.2.0";
+  };
+  Create({{"version", "0.2.0"}});
+  ASSERT_EQ(kube::Text(scene_.Cluster(), "/status/reached/version"), "0.2.0");
+  scene_.amend_answer = nullptr;
+  scene_.ChangeSpec([](Json& spec) { spec["image"]["tag"] = "0.1.0"; });
+  scene_.Pass(60);
+  ASSERT_EQ(Image(Member()), "quorate:0.1.0");
+  const std::string uid = kube::Uid(Member());
+  scene_.ChangeSpec([](Json& spec) { spec["version"] = "0.1.0"; });
+  scene_.Pass(60);
+  EXPECT_EQ(Image(Member()), "quorate:0.1.0");
+  EXPECT_EQ(kube::Uid(Member()), uid);
+}
+
 TEST_F(OperatorImageTest, AClusterThatHibernatesThroughTheUpgradeKeepsItsTag) {
   Create({{"version", "0.1.0"}});
   RanWith("quorate:abc");
