@@ -53,6 +53,7 @@ var (
 type client struct {
 	config    *rest.Config
 	rest      *rest.RESTClient
+	clock     *serverClock
 	namespace string
 }
 
@@ -67,11 +68,13 @@ func newClient(source clientcmd.ClientConfig) (*client, error) {
 	}
 	config.UserAgent = "kubectl-quorate/" + version
 	config.QPS, config.Burst = 50, 100
-	api, err := rest.UnversionedRESTClientFor(dynamic.ConfigFor(config))
+	clock, apiConfig := &serverClock{}, dynamic.ConfigFor(config)
+	apiConfig.Wrap(clock.wrap)
+	api, err := rest.UnversionedRESTClientFor(apiConfig)
 	if err != nil {
 		return nil, err
 	}
-	return &client{config: config, rest: api, namespace: namespace}, nil
+	return &client{config: config, rest: api, clock: clock, namespace: namespace}, nil
 }
 
 func (c *client) in(namespace string) *client {

@@ -37,6 +37,7 @@ type fakeAPI struct {
 	writes     []string // the created objects and the approvals
 	reactions  []func() // one for each write
 	afterRead  func(key string)
+	clockAhead time.Duration // of the user's
 }
 
 func newFakeAPI(t *testing.T) *fakeAPI {
@@ -118,6 +119,7 @@ func (api *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	api.mutex.Lock()
 	defer api.mutex.Unlock()
 	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Date", time.Now().Add(api.clockAhead).UTC().Format(http.TimeFormat))
 	_, key, _ := strings.Cut(r.URL.Path, "/namespaces/db/")
 	if strings.HasPrefix(r.URL.Path, "/api/v1/nodes") {
 		key = strings.TrimPrefix(r.URL.Path, "/api/v1/")

@@ -162,20 +162,27 @@ func readinessOf(pod corev1.Pod) corev1.PodCondition {
 }
 
 // whyStatusIsOutdated compares the status with the pods, because most users may not look at the operator.
-func whyStatusIsOutdated(ctx context.Context, c *client, of *cluster, now time.Time) string {
-	remedy := "Check that the operator is running."
+func whyStatusIsOutdated(ctx context.Context, c *client, of *cluster) string {
+	remedy := "If it stays so, check that the operator is running."
 	if ready := of.Status.Conditions.find("Ready"); ready != nil && (ready.Reason == "InvalidSpec" || ready.Reason == "NotObserved") {
 		remedy = "The operator looks at the members again when the problem below is solved."
 	}
-	all, _ := memberPods(ctx, c, of.Metadata.Name)
-	for _, pod := range all {
-		readiness := readinessOf(pod)
-		since := readiness.LastTransitionTime.Time
-		listedAsReady := slices.ContainsFunc(of.Status.Members, func(member clusterMember) bool {
-			return member.Name == pod.Name && member.Ready
-		})
-		if listedAsReady && readiness.Status == corev1.ConditionFalse && now.Sub(since) > statusDelayMax {
-			return fmt.Sprintf("This status is out of date: the pod %s became unready at %s. %s", pod.Name, formatTime(since, now), remedy)
+	all, err := memberPods(ctx, c, of.Metadata.Name)
+	if err != nil {
+		return ""
+	}
+	now := c.clock.now()
+	for _, member := range of.Status.Members {
+		if !member.Ready {
+			continue
+		}
+		if i := slices.IndexFunc(all, func(pod corev1.Pod) bool { return pod.Name == member.Name }); i >= 0 {
+			readiness := readinessOf(all[i])
+			if since := readiness.LastTransitionTime.Time; readiness.Status == corev1.ConditionFalse && now.Sub(since) > statusDelayMax {
+				return fmt.Sprintf("This status is out of date: the pod %s became unready at %s. %s", member.Name, formatTime(since, now), remedy)
+			}
+		} else if member.Node != "" { // a member that the operator has not added has neither a pod nor a node
+			return fmt.Sprintf("This status is out of date: the pod %s does not exist. %s", member.Name, remedy)
 		}
 	}
 	return ""

@@ -61,10 +61,10 @@ func renderClusters(ctx context.Context, c *client) (string, error) {
 	for _, one := range all {
 		status, lastBackup := one.Status, ""
 		if !status.Backup.LastSuccessfulTime.IsZero() {
-			lastBackup = formatTime(status.Backup.LastSuccessfulTime, time.Now())
+			lastBackup = formatTime(status.Backup.LastSuccessfulTime, c.clock.now())
 		}
 		rows.row(one.Metadata.Namespace, one.Metadata.Name, status.Ready, status.CurrentVersion, status.Summary,
-			status.Leader, lastBackup, describeRestorable(status.Backup, time.Now()), status.Message)
+			status.Leader, lastBackup, describeRestorable(status.Backup, c.clock.now()), status.Message)
 	}
 	rows.flush()
 	// A user who may read only the clusters still gets their list.
@@ -90,13 +90,13 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 	}
 	var out strings.Builder
 	// A user who may read only the cluster still gets its status.
-	if reason := whyStatusIsOutdated(ctx, c, found, time.Now()); reason != "" {
+	if reason := whyStatusIsOutdated(ctx, c, found); reason != "" {
 		fmt.Fprintln(&out, reason+"\n")
 	}
 	pending, _ := findApprovals(ctx, c, name)
 	allSchedules, _ := list[schedule](ctx, c, schedules, "")
 	allRestores, _ := list[restore](ctx, c, restores, "")
-	writeSummary(&out, found, pending, allSchedules, allRestores, time.Now())
+	writeSummary(&out, found, pending, allSchedules, allRestores, c.clock.now())
 	if len(found.Status.Choices) > 0 {
 		fmt.Fprintln(&out)
 		writeChoices(&out, found.Status.Choices)
@@ -108,6 +108,20 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 		fmt.Fprintln(&out, "\n"+printable(reason))
 	}
 	return out.String(), nil
+}
+
+// describeVersion names a tag or digest that keeps the members from the spec's version, as after a rollback.
+func describeVersion(c *cluster) string {
+	version := suffix(c.Status.CurrentVersion, " ("+c.Spec.Server+")")
+	image := c.Spec.Image
+	if version == "" || c.Status.CurrentVersion == c.Spec.Version || image.Tag == "" && image.Digest == "" {
+		return version
+	}
+	field := "tag"
+	if image.Digest != "" {
+		field = "digest"
+	}
+	return fmt.Sprintf("%s; spec.image.%s selects the image, although spec.version is %s", version, field, c.Spec.Version)
 }
 
 // The other conditions are warnings, which are present only while they are True.
@@ -133,7 +147,7 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 	line("Writes", describeWrites(c))
 	line("Move", describeMove(c))
 	line("Members", joinNonEmpty(", leader ", suffix(status.Ready, " ready"), status.Leader))
-	line("Version", suffix(status.CurrentVersion, " ("+c.Spec.Server+")"))
+	line("Version", describeVersion(c))
 	line("Endpoint", joinNonEmpty(", Secret ", status.Endpoints.Client, status.Endpoints.SecretName))
 	if operation := status.Operation; operation != nil {
 		line("Operation", describeOperation(operation, now))

@@ -44,10 +44,41 @@ func TestStatusSaysWhenNoOperatorHasNoticedAPod(t *testing.T) {
 	api.statusLacks(outdated)
 	setPod("False", time.Hour)
 	api.run("status c", 0, outdated, "c-a", "operator is running")
+	api.clockAhead = -time.Hour
+	api.statusLacks(outdated)
+	api.clockAhead = time.Hour
+	setPod("False", 0)
+	api.run("status c", 0, outdated, "(1h ago)")
 	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: true}], conditions: [{type: Ready, reason: InvalidSpec}]}")
 	api.run("status c", 0, outdated, "the problem below")
 	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: false}]}")
 	api.statusLacks(outdated)
+}
+
+func TestStatusSaysWhenAReadyMemberHasNoPod(t *testing.T) {
+	const missing = "pod c-a does not exist"
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: true, node: one}]}")
+	api.run("status c", 0, missing, "operator is running")
+	api.failures["pods"] = http.StatusForbidden
+	api.statusLacks(missing)
+	delete(api.failures, "pods")
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: false, node: one}]}")
+	api.statusLacks(missing)
+	api.set("etcdclusters/c", "status: {members: [{name: c-a, ready: true, reason: it is a member of the source cluster}]}")
+	api.statusLacks(missing)
+}
+
+func TestStatusSaysWhenTheImageOverridesTheVersion(t *testing.T) {
+	api := newFakeAPI(t)
+	api.set("etcdclusters/c", "{spec: {server: Quorate, version: 0.7.0, image: {repository: q}}, status: {currentVersion: 0.6.0}}")
+	api.statusLacks("spec.image")
+	api.set("etcdclusters/c", "spec: {server: Quorate, version: 0.7.0, image: {tag: 0.6.0}}")
+	api.run("status c", 0, "Version: 0.6.0 (Quorate); spec.image.tag selects the image, although spec.version is 0.7.0")
+	api.set("etcdclusters/c", "spec: {server: Quorate, version: 0.7.0, image: {tag: 0.6.0, digest: 'sha256:ab'}}")
+	api.run("status c", 0, "spec.image.digest selects")
+	api.set("etcdclusters/c", "status: {currentVersion: 0.7.0}")
+	api.statusLacks("spec.image")
 }
 
 func TestStatusShowsZonesIfItCanReadAny(t *testing.T) {

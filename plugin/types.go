@@ -57,6 +57,7 @@ type cluster struct {
 	object
 	Spec struct {
 		Server, Version string
+		Image           struct{ Tag, Digest string }
 		TLS             struct{ Mode string }
 		Auth            struct{ Enabled, UseRootPassword bool }
 		Archive         *struct {
