@@ -108,7 +108,7 @@ stage_runtime() {
   while read -r name _ path _; do
     ! is_debian_file "$path" || continue
     "$STRIP" -o "$IMAGES/context/bin/$name" "$path"
-    say "image: $name is not Debian's, so scanners will not see it"
+    say "image: $name is not Debian's, so scanners will not see it; deploy/release.sh builds an image with Debian's"
   done < <(ldd "${PROGRAMS[@]/#/$BIN/}" 2>/dev/null | awk '/lib(stdc\+\+|gcc_s|atomic)\.so.* => \// && !seen[$1]++')
 }
 
