@@ -169,7 +169,8 @@ NS=$TEST_NS-new  # avoids waiting for the deletion of the old namespace
 make_namespace
 apply_credentials
 apply_store offsite
-apply_cluster orders 1 "$(sed -n '/^```yaml/,/^```$/{/^```/d; p}' "$ROOT/docs/operate/gitops.md" | sed "s|db/orders|$TEST_NS/orders|" | jq --yaml-input .spec)"
+apply_cluster orders 1 "$(sed -n '/^```yaml/,/^```$/{/^```/d; p}' "$ROOT/docs/operate/gitops.md" |
+  jq --yaml-input --arg path "$TEST_NS/orders" '.spec | .bootstrap.continueFrom.path = $path')"
 wait_ready orders 1
 expect_equal "the last write" write "$(ectl orders get last --print-value-only)"
 expect_equal "keys" 5 "$(keys)"
