@@ -219,7 +219,8 @@ give_up() {  # give_up CONDITION
   wait_for "$1 and the offer are gone" 30 holds "(.status.choices // []) == [] and all(.status.conditions[]; .type != \"$1\")"
 }
 
-# go_back_in_time: Velero saves the namespace, the writer goes on, and the namespace is lost and restored.
+# go_back_in_time VALUE [CONDITION]: Velero saves the namespace, the writer goes on, and the namespace is lost. Then the
+# objects that meet the condition are restored, by default all.
 go_back_in_time() {
   local volume
   wait_for "the archive has a base backup" 150 holds .status.backup.lastSuccessfulName
@@ -239,7 +240,7 @@ go_back_in_time() {
   rmdir "$LOGS/copies"
   wait_for "the namespace has its service account" 30 object serviceaccounts/default
   release_volumes
-  restore_objects true
+  restore_objects "${2:-true}"
 }
 directory_of() { K get pv "$1" -o jsonpath='{.spec.local.path}'; }
 # The restored certificate lacks the Service's new address at first.
@@ -248,9 +249,17 @@ wait_served() { wait_for "the Service answers" 60 value_of_quickly first-day; }
 old_volumes() {
   first_day
   tell "--- the volumes go back in time, and the archive's newest state comes back"
-  go_back_in_time taken
+  go_back_in_time taken '.kind != "Pod"'
   expect_continued
   expect_equal "the key that the volumes lack" taken "$(value_of after-the-copy)"
+
+  tell "--- restored pods may have served clients, so the user chooses"
+  write
+  go_back_in_time chosen
+  wait_for "the archive is offered before the volumes" 120 offers orders 'map(.action) == ["Restore", "Adopt"]'
+  quorate approve orders --yes --timeout=5m --choice "$(offered '.[0].id')"
+  expect_continued
+  expect_equal "the key that the volumes lack" chosen "$(value_of after-the-copy)"
 }
 
 old_volumes_offer() {
