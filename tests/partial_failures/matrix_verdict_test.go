@@ -66,6 +66,22 @@ func TestAnExceptionExcusesOnlyTheLossThatItNames(t *testing.T) {
 	}
 }
 
+func TestNodesOpenCircuitBreakerExcusesOnlyTheCallsOfOneOpening(t *testing.T) {
+	const late, open = "Error: 14 UNAVAILABLE: etcdserver: request timed out", "Error: Execution prevented because the circuit breaker is open"
+	for _, c := range []struct {
+		errors  []string
+		excused bool
+	}{
+		{[]string{late, open, late}, true},
+		{[]string{late, late}, false},
+		{[]string{late, open, late, open}, false},
+	} {
+		if _, found := findException("cut-one-tls", "node-balancer", assetCalls, c.errors); found != c.excused {
+			t.Errorf("wrong verdict for %+v", c)
+		}
+	}
+}
+
 func TestFailedWritesAreCountedAndARestartMayFailNone(t *testing.T) {
 	clients, err := selectByName(matrixClients, []string{"go-writer"}, clientName)
 	if err != nil {
