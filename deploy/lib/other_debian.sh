@@ -2,6 +2,14 @@
 # other_debian.sh: runs a command with the compiler and the libraries of another Debian release. Sourced.
 # REQUIRES: ROOT, output.sh, debian.sh.
 
+# copy_network_settings TREE
+copy_network_settings() {
+  local path
+  for path in /etc/{resolv.conf,hosts,pip.conf,gitconfig,ssl/certs/ca-certificates.crt}; do
+    [ ! -e "$path" ] || cp -L "$path" "$1$path"
+  done
+}
+
 # install_system SUITE TREE
 install_system() {
   local suite=$1 tree=$2
@@ -13,15 +21,17 @@ install_system() {
   # A package must not start a service on this machine.
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$tree.new/usr/sbin/policy-rc.d"
   apt_settings >"$tree.new/etc/apt/apt.conf.d/network"
+  copy_network_settings "$tree.new"
+  # debootstrap reads only the main archive, and release.sh --tested refuses libraries that lack a security update.
+  DEBIAN_FRONTEND=noninteractive chroot "$tree.new" sh -ec 'apt-get update; apt-get dist-upgrade -y' >>"$tree.log" 2>&1 ||
+    { show_log "$tree.log" 10; say "warning: Debian $suite cannot be updated (above), so it may lack security updates"; }
   mv "$tree.new" "$tree"
 }
 
 # enter_system TREE BUILD_ROOT: runs in a mount namespace of its own.
 enter_system() {
   local tree=$1 builds=$2 path
-  for path in /etc/{resolv.conf,hosts,pip.conf,gitconfig,ssl/certs/ca-certificates.crt}; do
-    [ ! -e "$path" ] || cp -L "$path" "$tree$path"
-  done
+  copy_network_settings "$tree"
   mkdir -p "$builds/${tree##*/}"
   mount --bind "$builds/${tree##*/}" "$builds"
   mount --rbind /usr/local "$tree/usr/local"
@@ -43,6 +53,6 @@ exec_in_debian() {
   done
   [ -d "$tree" ] || install_system "$suite" "$tree"
   # shellcheck disable=SC2016  # the inner shell expands these
-  exec unshare --mount --propagation private bash -ec "$(declare -f enter_system)"'; enter_system "$1" "$2"; exec "${@:3}"' \
+  exec unshare --mount --propagation private bash -ec "$(declare -f copy_network_settings enter_system)"'; enter_system "$1" "$2"; exec "${@:3}"' \
     "$2" "$tree" "$ROOT/build" "${@:3}"
 }
