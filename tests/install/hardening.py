@@ -33,10 +33,12 @@ def output(*command):
 
 
 def name_addresses(text, program):
-    """Without a PLT, arm64 code computes a function's address from a page and an offset, and objdump names only the page."""
+    """Without a PLT, arm64 code computes or loads a function's address from a page and an offset, and objdump names only the page."""
     names = {int(address, 16): name for address, name in re.findall(r"^(\w+) [TtWw] (\S+)", output("nm", program), re.MULTILINE)}
-    return re.sub(r"adrp\t(x\d+), (\w+) .*\n.*add\t\1, \1, #(\w+)",
-                  lambda pair: f"adrl\t<{names.get(int(pair[2], 16) + int(pair[3], 16))}>", text)
+    slots = re.findall(r"^(\w+) +\w+ R_AARCH64_GLOB_DAT +\w+ (\w+)", output("readelf", "-rW", program), re.MULTILINE)
+    names |= {int(address, 16): name for address, name in slots}
+    return re.sub(r"adrp\t(x\d+), (\w+) .*\n.*(?:add\t\1, |ldr\t\1, \[)\1, #(\w+)",
+                  lambda pair: f"adrl\t<{names.get(int(pair[2], 16) + int(pair[3], 0))}>", text)
 
 
 def own_functions(program, objdump):
