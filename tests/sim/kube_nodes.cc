@@ -1,6 +1,7 @@
 #include "tests/sim/kube_nodes.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace quorate::sim {
@@ -40,6 +41,14 @@ void SetCondition(Json& object, const std::string& type, bool value, const std::
 
 bool Restores(const Json& pod) {
   return op::kube::Text(pod, "/spec/containers/0/name") == "restore";
+}
+
+// After a reboot, a pod first needs its sandbox and its volumes again.
+bool IsBooting(const Json& pod, const io::Clock& clock) {
+  const Json* exit = op::kube::Find(pod, "/status/containerStatuses/0/state/terminated");
+  return exit != nullptr && op::kube::Text(*exit, "/reason") == "Unknown" &&
+         op::kube::Text(*exit, "/finishedAt") >
+             op::kube::FormatTime(clock.WallNow() - std::chrono::seconds(3));
 }
 
 // The servers know a volume by the UID of the claim that it was provisioned for, so a claim that is
@@ -160,7 +169,7 @@ void KubeNodes::RunPod(const Json& pod) {
   if (phase == "Succeeded" || phase == "Failed") return;
   if (Restores(pod)) return RunRestore(pod);
   if (is_member(pod)) {
-    if (!etcd_.Running(op::kube::Uid(pod))) StartMember(pod);
+    if (!etcd_.Running(op::kube::Uid(pod)) && !IsBooting(pod, clock_)) StartMember(pod);
     return;
   }
   const auto exit = run_job ? run_job(pod) : std::nullopt;
@@ -311,10 +320,22 @@ void KubeNodes::StopNode(const std::string& node) {
 }
 
 void KubeNodes::StartNode(const std::string& node) {
-  silent_.erase(node);
+  const bool has_rebooted = silent_.erase(node) > 0;
   const std::string now = op::kube::FormatTime(clock_.WallNow());
   api_.Mutate(resources::kNodes, {"", node},
               [&](Json& object) { SetCondition(object, "Ready", true, now); });
+  if (!has_rebooted) return;
+  // What containerd reports about the servers that it has lost.
+  for (const KubeObjectPtr& stored : api_.List(resources::kPods, "")) {
+    const Json& pod = stored->json();
+    if (op::kube::Text(pod, "/spec/nodeName") != node || !is_member(pod) ||
+        op::kube::Find(pod, "/status/containerStatuses/0/state/running") == nullptr)
+      continue;
+    api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
+      object["status"]["containerStatuses"][0]["state"] = {
+          {"terminated", {{"exitCode", 255}, {"reason", "Unknown"}, {"finishedAt", now}}}};
+    });
+  }
 }
 
 void KubeNodes::Cordon(const std::string& node, bool cordoned) {

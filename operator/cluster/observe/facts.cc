@@ -96,7 +96,8 @@ std::optional<plan::Exit> LastExit(const Json& status) {
     const std::string message = kube::Text(*terminated, "/message");
     const bool killed = code == kKilled || code == kEnded;
     return plan::Exit{code, killed ? "" : TerminationText(message),
-                      kube::Text(*terminated, "/reason") == "OOMKilled"};
+                      kube::Text(*terminated, "/reason") == "OOMKilled",
+                      HasStoppedWithNode(*terminated)};
   }
   return std::nullopt;
 }
@@ -354,6 +355,18 @@ std::optional<plan::Time> NodeSilentSince(const Json& node) {
   const Json* ready = ConditionOf(node, "Ready");
   if (ready == nullptr || kube::Text(*ready, "/status") != "Unknown") return std::nullopt;
   return api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
+}
+
+std::optional<plan::Time> NodeReadySince(const Json& node) {
+  const Json* ready = ConditionOf(node, "Ready");
+  if (ready == nullptr || kube::Text(*ready, "/status") != "True") return std::nullopt;
+  return api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
+}
+
+// containerd reports the first reason with exit code 255, and the kubelet the second with 137.
+bool HasStoppedWithNode(const Json& terminated) {
+  const std::string reason = kube::Text(terminated, "/reason");
+  return reason == "Unknown" || reason == "ContainerStatusUnknown";
 }
 
 std::string NodeProblem(const Json& node) {

@@ -13,8 +13,7 @@
 
 namespace quorate::op::observe {
 
-// All facts except those that need more than the pod itself: node_silent_since, node_cordoned and
-// endpoint.
+// All facts except the endpoint, and those about the pod's node.
 plan::PodFacts PodFactsOf(const kube::Json& pod);
 // The parts of its spec that a pod still shows.
 plan::PodOrigin OriginOf(const kube::Json& pod);
@@ -24,6 +23,13 @@ plan::VolumeFacts VolumeFactsOf(const kube::Json& claim);
 // Since when the node's kubelet has been silent; nullopt: it reports. A kubelet that reports "not
 // ready" is not silent.
 std::optional<plan::Time> NodeSilentSince(const kube::Json& node);
+
+// Since when the node has been ready; nullopt if it is not.
+std::optional<plan::Time> NodeReadySince(const kube::Json& node);
+
+// Whether a container's state "terminated" says only that the runtime has lost the process, as it
+// does after a reboot.
+bool HasStoppedWithNode(const kube::Json& terminated);
 
 // The reason of a kubelet that reports that it cannot run pods now; "": it can.
 std::string NodeProblem(const kube::Json& node);

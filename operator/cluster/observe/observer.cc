@@ -81,6 +81,8 @@ Status ReadNode(kube::Reader& reader, plan::PodFacts& pod) {
   if (node) pod.zone = kube::Label(*node, plan::kLabelZone);
   if (pod.ready) return {};
   pod.node_silent_since = node ? NodeSilentSince(*node) : pod.ready_changed;
+  pod.node_unready = node && !NodeProblem(*node).empty();
+  if (node) pod.node_ready_since = NodeReadySince(*node);
   if (node && pod.problem.empty()) pod.problem = NodeProblem(*node);
   return {};
 }

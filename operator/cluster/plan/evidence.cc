@@ -57,6 +57,7 @@ std::string ExitText(const Exit& exit) {
   if (exit.out_of_memory) {
     return "it was killed because it ran out of memory; raise resources.limits.memory";
   }
+  if (exit.with_node) return "it stopped with its node, and has not started again yet";
   std::string text(MeaningOf(exit.code));
   text += " (exit code " + std::to_string(exit.code);
   return text + (exit.message.empty() ? ")" : ": " + exit.message + ")");
@@ -85,6 +86,16 @@ std::optional<Time> WithoutNodeSince(const MemberView& member) {
   if (pod == nullptr) return std::nullopt;
   const bool stranded = pod->node.empty() && member.volume() && member.volume()->no_usable_node;
   return stranded ? pod->created : pod->node_silent_since;
+}
+
+// The restart count includes the node's reboots. So only failing for the whole grace period on a
+// node that is up shows a crash loop.
+std::optional<Time> CrashLoopDue(const View& view, const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (!member.unhealthy_since || pod == nullptr || !pod->last_exit) return std::nullopt;
+  if (pod->last_exit->with_node || pod->node_silent_since || pod->node_unready) return std::nullopt;
+  return std::max(*member.unhealthy_since, pod->node_ready_since.value_or(Time())) +
+         std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
 }
 
 // A learner that was stopped during its first start can leave data on which it never starts again.
@@ -163,7 +174,8 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
     const bool unusable = static_cast<ExitCode>(code) == ExitCode::kDataUnusable;
     return {unusable ? Cause::kDataUnusable : Cause::kWrongData, ExitText(*pod->last_exit)};
   }
-  if (grace_over && pod->restarts >= kCrashLoopRestarts && !HasOtherCure(code)) {
+  if (const auto due = CrashLoopDue(view, member);
+      due && *due <= view.now() && pod->restarts >= kCrashLoopRestarts && !HasOtherCure(code)) {
     return {Cause::kCrashes, "its server crashed " + std::to_string(pod->restarts) +
                                  " times: " + ExitText(*pod->last_exit)};
   }
@@ -238,6 +250,7 @@ std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   const auto whole = [](api::Duration d) { return std::chrono::ceil<std::chrono::seconds>(d); };
   if (member.unhealthy_since)
     consider(*member.unhealthy_since + whole(view.spec().repair.grace_period));
+  if (const auto crashes = CrashLoopDue(view, member)) consider(*crashes);
   if (const auto lost = NodeLossDue(view, member)) consider(*lost);
   if (const auto failed = UnfitDue(view, member)) consider(*failed);
   return due;

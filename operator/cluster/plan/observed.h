@@ -38,6 +38,7 @@ struct Exit {
   std::int32_t code = 0;       // an ExitCode (base/exit_code.h), or a number such as 137
   std::string message;         // the server's last words; "": none, as after a kill
   bool out_of_memory = false;  // Kubernetes says OOMKilled
+  bool with_node = false;      // its node stopped, so this is no crash
 
   bool operator==(const Exit&) const = default;
 };
@@ -75,6 +76,9 @@ struct PodFacts {
   ImageFacts pull{};
   std::string zone{};        // of its node; "": not known
   bool is_restored = false;  // Velero has made it from a saved manifest
+  // Of its node's Ready condition. They are read only while the pod is not ready.
+  bool node_unready = false;
+  std::optional<Time> node_ready_since{};
 
   bool operator==(const PodFacts&) const = default;
 };

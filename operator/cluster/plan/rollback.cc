@@ -19,6 +19,7 @@ namespace {
 using std::chrono::minutes;
 
 constexpr std::int32_t kCrashes = 3;
+constexpr auto kNodeSettlesWithin = minutes(1);  // a start may fail while its network comes up
 constexpr auto kImagePulledWithin = minutes(2);  // including the kubelet's other setup
 constexpr auto kScheduledWithin = minutes(5);    // an autoscaler may add a node first
 constexpr auto kServesWithin = minutes(10);      // a long WAL is replayed first
@@ -81,9 +82,8 @@ bool MayBeCausedBySpec(const View& view, const MemberView& member,
   if (member.pod() == nullptr) return !same_placement;
   const PodFacts& pod = *member.pod();
   const VolumeFacts* volume = member.volume();
-  if (volume == nullptr || volume->terminating || volume->lost || pod.node_silent_since) {
-    return false;
-  }
+  if (volume == nullptr || volume->terminating || volume->lost) return false;
+  if (pod.node_silent_since || pod.node_unready) return false;
   const auto full = static_cast<std::int32_t>(ExitCode::kDiskFull);
   if (pod.last_exit && pod.last_exit->code == full) return false;
   return !pod.node.empty() || !same_placement;
@@ -100,9 +100,12 @@ std::string PendingBackup(const Observed& observed) {
 bool HasFailed(const View& view, const MemberView& member) {
   if (member.pod() == nullptr) return StaysRejected(view, member);
   const PodFacts& pod = *member.pod();
-  if (pod.last_exit && pod.restarts >= kCrashes) return true;
+  const Time node_ready = pod.node_ready_since.value_or(Time());
+  const bool has_crashed = pod.last_exit && !pod.last_exit->with_node;
+  if (has_crashed && pod.restarts >= kCrashes && view.now() >= node_ready + kNodeSettlesWithin)
+    return true;
   if (!pod.created) return false;
-  const auto age = view.now() - *pod.created;
+  const auto age = view.now() - std::max(*pod.created, node_ready);
   if (pod.node.empty()) return age >= kScheduledWithin;
   if (!pod.problem.empty() && !pod.last_exit) return age >= kImagePulledWithin;
   return age >= kServesWithin + SnapshotTime(view);
