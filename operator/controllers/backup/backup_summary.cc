@@ -10,6 +10,8 @@
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/backup_record.h"
+#include "operator/controllers/backup/job_pod.h"
+#include "operator/controllers/backup/stranded_pod_controller.h"
 #include "operator/kube/find_object.h"
 #include "operator/model/abandoned_backups.h"
 #include "operator/model/account_record.h"
@@ -133,6 +135,28 @@ void WarnOfDeletedSchedule(const std::vector<api::EtcdBackup>& backups,
                     " is gone; apply it again, or take a backup by hand if you do not need it";
 }
 
+constexpr std::chrono::minutes kUsualWaitMax{1};
+constexpr std::chrono::minutes kPodStartsWithin{5};  // an autoscaler may add a node first
+
+// Completes "backup NAME ..."; "": the backup has ended, or is on time.
+std::string DescribeDelay(kube::Reader& cached, const api::EtcdBackup& backup, api::Time now) {
+  const api::BackupStatus& status = backup.status;
+  if (status.phase == api::BackupPhase::kPending) {
+    const bool is_blocked = !status.message.empty() && backup.meta.created <= now - kUsualWaitMax;
+    return is_blocked ? "cannot start" : "";
+  }
+  if (status.phase != api::BackupPhase::kRunning) return "";
+  const auto pod =
+      cached.Get(kube::resources::kPods, {backup.meta.namespace_name, status.pod_name});
+  if (!pod.ok()) return "";
+  if (IsStuckOnNode(cached, *pod, now)) return "is stuck";
+  const JobState job = ReadJob(*pod);
+  const auto* running = std::get_if<JobRunning>(&job);
+  const bool is_late =
+      running != nullptr && !running->started && running->created <= now - kPodStartsWithin;
+  return is_late ? "is stuck, because pod " + status.pod_name + " does not start" : "";
+}
+
 }  // namespace
 
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
@@ -199,19 +223,22 @@ status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backu
   return summary;
 }
 
-void WarnOfBlockedRun(const std::vector<api::EtcdBackup>& backups, const api::EtcdCluster& cluster,
-                      api::Time now, status::BackupSummary& summary) {
-  const api::Time since = now - std::chrono::minutes(1);
+void WarnOfStuckRun(kube::Reader& cached, const std::vector<api::EtcdBackup>& backups,
+                    const api::EtcdCluster& cluster, api::Time now,
+                    status::BackupSummary& summary) {
+  const api::Time since = now - kUsualWaitMax;
   const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
   if (!summary.problem.empty() || available == nullptr ||
       available->status != api::ConditionStatus::kTrue || available->last_transition > since)
     return;
   for (const api::EtcdBackup& backup : backups) {
-    if (!IsOf(backup, cluster) || backup.meta.deleted || backup.meta.created > since ||
-        backup.status.phase != api::BackupPhase::kPending || backup.status.message.empty())
-      continue;
+    if (!IsOf(backup, cluster) || backup.meta.deleted) continue;
+    const std::string delay = DescribeDelay(cached, backup, now);
+    if (delay.empty()) continue;
+    const std::string& message = backup.status.message;
     summary.reason = "RunWaits";
-    summary.problem = "backup " + backup.meta.name + " cannot start: " + backup.status.message;
+    summary.problem =
+        "backup " + backup.meta.name + " " + delay + (message.empty() ? "" : ": " + message);
     return;
   }
 }

@@ -21,10 +21,10 @@ namespace quorate::op::controllers::backup {
 status::BackupSummary SummarizeCluster(const std::vector<api::EtcdBackup>& backups,
                                        const api::EtcdCluster& cluster, bool scheduled);
 
-// Reports a backup of a serving cluster that has been unable to start for a minute. It fails only
-// at its deadline, and holds up its schedule until then.
-void WarnOfBlockedRun(const std::vector<api::EtcdBackup>& backups, const api::EtcdCluster& cluster,
-                      api::Time now, status::BackupSummary& summary);
+// Reports a backup of a serving cluster that cannot start, or is stuck on its node. It
+// fails only much later, and holds up its schedule until then.
+void WarnOfStuckRun(kube::Reader& cached, const std::vector<api::EtcdBackup>& backups,
+                    const api::EtcdCluster& cluster, api::Time now, status::BackupSummary& summary);
 
 // What a store of the cluster's backups or archive says about a lost key; "": nothing.
 Result<std::string> FindMissingKey(kube::Reader& cached, const api::EtcdCluster& cluster,

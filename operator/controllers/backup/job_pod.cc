@@ -7,6 +7,7 @@
 #include "foundation/base/json_text.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
+#include "operator/cluster/observe/facts.h"
 #include "operator/model/origin.h"
 #include "operator/model/timeline.h"
 
@@ -44,6 +45,9 @@ std::string ProblemOf(const Json& pod) {
   const std::string ended = kube::Text(pod, "/status/reason");  // such as Evicted
   if (!ended.empty()) return ended + ": " + kube::Text(pod, "/status/message");
   const Json* own = JobContainerStatus(pod);
+  const Json* terminated = own != nullptr ? kube::Find(*own, "/state/terminated") : nullptr;
+  if (terminated != nullptr && observe::HasStoppedWithNode(*terminated))
+    return "the pod was stopped with its node " + kube::Text(pod, "/spec/nodeName");
   const Json* waiting = own != nullptr ? kube::Find(*own, "/state/waiting") : nullptr;
   if (waiting != nullptr) {
     const std::string reason = kube::Text(*waiting, "/reason");

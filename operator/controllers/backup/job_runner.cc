@@ -94,9 +94,9 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
       kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod, context_.Now())) : ReadJob(job.pod);
   auto* running = std::get_if<JobRunning>(&job.state);
   if (IsStrandedPod(context_.cached, job.pod)) {
-    if (running != nullptr) running->problem = DescribeStrandedPod(job.pod);
-    if (auto* blocked = std::get_if<JobBlocked>(&job.state))
-      blocked->message = DescribeStrandedPod(job.pod);
+    const std::string problem = TRY(DescribeStrandedPod(context_, job.pod));
+    if (running != nullptr) running->problem = problem;
+    if (auto* blocked = std::get_if<JobBlocked>(&job.state)) blocked->message = problem;
     return job;
   }
   if (running == nullptr || running->started) return job;

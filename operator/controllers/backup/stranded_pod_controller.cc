@@ -92,6 +92,36 @@ Result<std::optional<std::string>> FindSingleNodeClaim(kube::Reader& live, const
   return std::optional<std::string>();
 }
 
+// What becomes of a stranded pod. With no field set, it stays.
+struct Fate {
+  std::string obstacle{};  // why it cannot move, and the remedy
+  std::optional<api::Time> look_again{};
+  bool is_removed = false;
+};
+
+Result<Fate> DecideFate(const Context& context, const Json& pod) {
+  const auto node = TRY(
+      kube::FindObject(context.cached, resources::kNodes, {"", kube::Text(pod, "/spec/nodeName")}));
+  const std::optional<api::Time> due = node ? FindRemovalTime(pod, *node) : std::nullopt;
+  if (!due) return Fate{};
+  if (!TRY(HasReadyNode(context.cached)))
+    return Fate{.look_again = context.Now() + kWithoutReadyNodeRetry};
+  if (const auto claim = TRY(FindSingleNodeClaim(context.live, pod))) {
+    return Fate{.obstacle = "cannot move, because PVC " + *claim +
+                            " is not ReadWriteMany; bring the node back, or power it off and run: "
+                            "kubectl delete node " +
+                            kube::Name(*node)};
+  }
+  if (*due > context.Now()) return Fate{.look_again = due};
+  // Only another controller's finalizer keeps a pod that has no grace period left.
+  return Fate{.is_removed = !kube::IsDeleting(pod) ||
+                            kube::Number(pod, "/metadata/deletionGracePeriodSeconds") != 0};
+}
+
+std::string DescribeFailedNode(const Json& pod) {
+  return "node " + kube::Text(pod, "/spec/nodeName") + " of pod " + kube::Name(pod) + " has failed";
+}
+
 void Report(runtime::EventRecorder& events, const Json& pod, const std::string& outcome) {
   const Json* owner = FindOwner(pod);
   if (owner == nullptr) return;
@@ -118,8 +148,15 @@ bool IsStrandedPod(kube::Reader& cached, const Json& pod) {
   return node.ok() && HasFailed(*node);
 }
 
-std::string DescribeStrandedPod(const Json& pod) {
-  return "node " + kube::Text(pod, "/spec/nodeName") + " of pod " + kube::Name(pod) + " has failed";
+Result<std::string> DescribeStrandedPod(const Context& context, const Json& pod) {
+  const std::string obstacle = TRY(DecideFate(context, pod)).obstacle;
+  return DescribeFailedNode(pod) + (obstacle.empty() ? "" : ", and the pod " + obstacle);
+}
+
+bool IsStuckOnNode(kube::Reader& cached, const Json& pod, api::Time now) {
+  const auto node = cached.Get(resources::kNodes, {"", kube::Text(pod, "/spec/nodeName")});
+  const auto since = node.ok() ? observe::NodeSilentSince(*node) : std::nullopt;
+  return (since && *since + std::chrono::minutes(1) <= now) || DescribeStuckPod(pod, now);
 }
 
 std::optional<std::string> DescribeStuckPod(const Json& pod, api::Time now) {
@@ -134,7 +171,7 @@ std::optional<std::string> DescribeStuckPod(const Json& pod, api::Time now) {
 std::optional<std::string> BlameNodeOfArchiver(kube::Reader& cached, const Json& pod,
                                                api::Time now) {
   const std::string stopped = "the archive has stopped, because ";
-  if (IsStrandedPod(cached, pod)) return stopped + DescribeStrandedPod(pod);
+  if (IsStrandedPod(cached, pod)) return stopped + DescribeFailedNode(pod);
   if (const auto stuck = DescribeStuckPod(pod, now)) return stopped + *stuck;
   if (!HasTurnedUnready(pod)) return std::nullopt;
   const std::string name = kube::Text(pod, "/spec/nodeName");
@@ -148,21 +185,10 @@ Result<Requeue> StrandedPodController::Reconcile(const kube::ObjectRef& ref) {
   // The cache has neither the pod's deadline nor its start time.
   const auto pod = TRY(kube::FindObject(context_.live, resources::kPods, ref));
   if (!pod || !IsStrandedPod(context_.cached, *pod)) return Requeue{};
-  const auto node = TRY(kube::FindObject(context_.cached, resources::kNodes,
-                                         {"", kube::Text(*pod, "/spec/nodeName")}));
-  const std::optional<api::Time> due = node ? FindRemovalTime(*pod, *node) : std::nullopt;
-  if (!due) return Requeue{};
-  if (*due > context_.Now()) return Requeue{*due - context_.Now()};
-  if (!TRY(HasReadyNode(context_.cached))) return Requeue{kWithoutReadyNodeRetry};
-  if (const auto claim = TRY(FindSingleNodeClaim(context_.live, *pod))) {
-    Report(context_.events, *pod,
-           "cannot move, because PVC " + *claim +
-               " is not ReadWriteMany; bring the node back, or power it off and delete it");
-    return Requeue{};
-  }
-  // Only another controller's finalizer keeps a pod that has no grace period left.
-  if (kube::IsDeleting(*pod) && kube::Number(*pod, "/metadata/deletionGracePeriodSeconds") == 0)
-    return Requeue{};
+  const Fate fate = TRY(DecideFate(context_, *pod));
+  if (!fate.obstacle.empty()) Report(context_.events, *pod, fate.obstacle);
+  if (fate.look_again) return Requeue{*fate.look_again - context_.Now()};
+  if (!fate.is_removed) return Requeue{};
   const auto done = context_.live.Delete(resources::kPods, ref,
                                          {.uid = kube::Uid(*pod),
                                           .resource_version = kube::ResourceVersion(*pod),

@@ -23,8 +23,11 @@ namespace quorate::op::controllers::backup {
 // Whether the pod is one of this controller's, and its node is not ready.
 bool IsStrandedPod(kube::Reader& cached, const kube::Json& pod);
 
-// "node NODE of pod POD has failed"
-std::string DescribeStrandedPod(const kube::Json& pod);
+// "node NODE of pod POD has failed", and the remedy if the pod cannot move.
+Result<std::string> DescribeStrandedPod(const Context& context, const kube::Json& pod);
+
+// Whether the pod has been on a silent node, or should have terminated, for a minute.
+bool IsStuckOnNode(kube::Reader& cached, const kube::Json& pod, api::Time now);
 
 // What to do about a pod that should have terminated a minute ago; nullopt for any other pod. It is
 // for an operator that does not see the node's failure.

@@ -436,7 +436,7 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
     }
     backup::AddArchive(archive, summary);
   }
-  backup::WarnOfBlockedRun(backups, cluster, context_.Now(), summary);
+  backup::WarnOfStuckRun(context_.cached, backups, cluster, context_.Now(), summary);
   return summary;
 }
 

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <set>
 
 #include "operator/api/names.h"
@@ -68,6 +69,27 @@ class NodeLossTest : public testing::Test {
     return notes;
   }
 
+  std::string Message() const { return kube::Text(scene_.Cluster(), "/status/message"); }
+  std::string BackupProblem() const {
+    const Json cluster = scene_.Cluster();
+    for (const Json& condition : cluster["status"]["conditions"]) {
+      if (condition["type"] == "BackupHealthy" && condition["status"] == "False")
+        return kube::Text(condition, "/message");
+    }
+    return "";
+  }
+  void Reboot(const std::string& node, int seconds) {
+    scene_.nodes.StopNode(node);
+    scene_.Pass(seconds);
+    scene_.nodes.StartNode(node);
+  }
+  void RebootOften(const std::string& node) {
+    for (int reboots = 0; reboots < 6; ++reboots) {
+      Reboot(node, 10);
+      ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+    }
+  }
+
   Scene scene_;
   std::string backup_;
   std::string backup_node_;
@@ -85,6 +107,61 @@ TEST_F(NodeLossTest, TheArchiveContinuesOnAnotherNodeAndAShortOutageReplacesNoMe
   ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
   EXPECT_EQ(scene_.Ids(), members);
   EXPECT_EQ(kube::Uid(scene_.Get(resources::kPods, "a-archive")), successor);
+}
+
+TEST_F(NodeLossTest, ACrashLoopGetsItsGracePeriodAfterTheNodeHasReturned) {
+  const auto members = scene_.Ids();
+  const std::string member = members.begin()->first;
+  RebootOften(NodeOf(member));
+  Reboot(NodeOf(member), 600);
+  scene_.etcd.broken_version = "0.1.0";
+  scene_.Pass(60);
+  ASSERT_EQ(scene_.Ids(), members) << scene_.Diagnostics();
+  EXPECT_TRUE(scene_.Until([&] { return !scene_.Ids().contains(member); }, 300))
+      << scene_.Diagnostics();
+}
+
+TEST_F(NodeLossTest, ALongRebootUnderTheFirstUpdatedMemberRollsNothingBack) {
+  std::map<std::string, std::string> pods;
+  for (const auto& [member, id] : scene_.Ids())
+    pods[member] = kube::Uid(scene_.Get(resources::kPods, member));
+  scene_.ChangeSpec([](Json& spec) { spec["resources"]["requests"]["cpu"] = "123m"; });
+  std::string node;
+  ASSERT_TRUE(scene_.Until([&] {
+    for (const auto& [member, uid] : pods) {
+      if (kube::Uid(scene_.Get(resources::kPods, member)) != uid) node = NodeOf(member);
+    }
+    return !node.empty();
+  }));
+  Reboot(node, 700);
+  scene_.api.Mutate(resources::kNodes, {"", node}, [&](Json& object) {
+    object["status"]["conditions"][0]["status"] = "False";  // its network is not ready yet
+  });
+  scene_.etcd.broken_version = "0.1.0";
+  scene_.Pass(90);
+  scene_.nodes.StartNode(node);
+  scene_.Pass(20);
+  scene_.etcd.broken_version.clear();
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
+  for (const auto& [member, uid] : pods) {
+    EXPECT_EQ(kube::Text(scene_.Get(resources::kPods, member),
+                         "/spec/containers/0/resources/requests/cpu"),
+              "123m");
+  }
+}
+
+TEST(FirstMemberTest, ItsFailedNodeIsReportedWithTheRemedy) {
+  Scene scene;
+  scene.Apply(3);
+  std::string node;
+  ASSERT_TRUE(scene.Until([&] {
+    for (const Json& pod : scene.api.All(resources::kPods, "default"))
+      node = kube::Text(pod, "/spec/nodeName");
+    return !node.empty();
+  }));
+  scene.nodes.StopNode(node);
+  scene.Pass(60);
+  EXPECT_THAT(kube::Text(scene.Cluster(), "/status/message"), HasSubstr("delete node " + node));
 }
 
 TEST_F(NodeLossTest, ARepairIsNotCalledScalingWhenTheNodeOfTheNewMemberFailsToo) {
@@ -149,6 +226,61 @@ TEST_F(NodeLossTest, NothingIsRemovedWhileNoNodeIsReady) {
     scene_.nodes.StopNode(kube::Name(one));
   scene_.Pass(120);
   EXPECT_EQ(NodeOf("a-archive"), node);
+}
+
+TEST_F(NodeLossTest, NobodyIsToldToDeleteANodeWhileNoneIsReady) {
+  SetAccessMode("ReadWriteOnce");
+  StartEndlessBackup();
+  for (const Json& one : scene_.api.All(resources::kNodes, ""))
+    scene_.nodes.StopNode(kube::Name(one));
+  scene_.Pass(120);
+  EXPECT_THAT(kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/message"),
+              testing::EndsWith("has failed"));
+}
+
+TEST_F(NodeLossTest, ABackupThatCannotMoveIsReportedWithItsRemedy) {
+  SetAccessMode("ReadWriteOnce");
+  const std::string node = NodeOf(StartEndlessBackup());
+  scene_.nodes.StopNode(node);
+  scene_.Pass(180);
+  EXPECT_THAT(BackupProblem(), testing::AllOf(HasSubstr("backup b is stuck"),
+                                              HasSubstr("kubectl delete node " + node)));
+}
+
+TEST_F(NodeLossTest, ABackupWhosePodFindsNoNodeIsReportedButASlowOneIsNot) {
+  const auto cordon = [&](bool cordoned) {
+    for (const Json& node : scene_.api.All(resources::kNodes, ""))
+      scene_.nodes.Cordon(kube::Name(node), cordoned);
+  };
+  scene_.nodes.run_job = [usual = scene_.nodes.run_job](const Json& pod) {
+    return kube::Label(pod, "quorate.dev/backup") == "b" ? std::nullopt : usual(pod);
+  };
+  scene_.Pass(30);
+  cordon(true);
+  scene_.Put(resources::kEtcdBackups, "b",
+             {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}});
+  scene_.Pass(280);
+  EXPECT_EQ(BackupProblem(), "");
+  scene_.Pass(120);
+  EXPECT_THAT(BackupProblem(), HasSubstr("pod b-1 does not start"));
+  cordon(false);
+  scene_.Pass(600);
+  ASSERT_TRUE(Runs("b-1"));
+  EXPECT_EQ(BackupProblem(), "");
+}
+
+TEST_F(NodeLossTest, ABackupThatARebootEndsSaysSo) {
+  const std::string pod = StartEndlessBackup();
+  scene_.api.Mutate(resources::kPods, {"default", pod}, [](Json& object) {
+    object["status"]["phase"] = "Failed";
+    Json& container = object["status"]["containerStatuses"][0];
+    container["name"] = "backup";
+    container["state"] = {
+        {"terminated", {{"exitCode", 137}, {"reason", "ContainerStatusUnknown"}}}};
+  });
+  scene_.Pass(2);
+  EXPECT_THAT(kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/message"),
+              HasSubstr("stopped with its node " + backup_node_));
 }
 
 TEST_F(NodeLossTest, ABackupCompletesOnAnotherNode) {
@@ -250,7 +382,6 @@ class ForbiddenNodesTest : public NodeLossTest {
     member_ = scene_.Ids().rbegin()->first;
     node_ = NodeOf(member_);
   }
-  std::string Message() const { return kube::Text(scene_.Cluster(), "/status/message"); }
   void ForceDelete(const std::string& pod) {
     scene_.api.Remove(resources::kPods, {"default", pod});
   }
@@ -264,6 +395,18 @@ TEST_F(ForbiddenNodesTest, TheStatusSaysSoUntilThePermissionIsGranted) {
   EXPECT_EQ(kube::Text(scene_.Cluster(), "/status/summary"), "Ready");
   scene_.api.ClearFaults();
   EXPECT_TRUE(scene_.Until([&] { return scene_.Condition("NodesUnknown").empty(); }));
+}
+
+TEST_F(ForbiddenNodesTest, RebootsAreNotCountedAsCrashes) {
+  const auto members = scene_.Ids();
+  const std::string member = members.begin()->first;
+  RebootOften(NodeOf(member));
+  Reboot(NodeOf(member), 600);
+  scene_.Pass(120);
+  EXPECT_EQ(scene_.Ids(), members) << scene_.Diagnostics();
+  EXPECT_EQ(kube::Number(scene_.Get(resources::kPods, member),
+                         "/status/containerStatuses/0/restartCount"),
+            7);
 }
 
 TEST_F(ForbiddenNodesTest, OnlyTheUserReplacesTheMemberOfAFailedNode) {

@@ -200,11 +200,22 @@ Verdict DropForOldServer(const View& view, const MemberView& fresh, const PlanMa
                    {"DeletePod " + fresh.name});
 }
 
+// "; NAME is not healthy: SYMPTOM" for the first such voter, or "".
+std::string NameUnhealthyVoter(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (!member.voter() || member.healthy) continue;
+    const std::string symptom = Symptom(member);
+    return "; " + member.name + " is not healthy" + (symptom.empty() ? "" : ": " + symptom);
+  }
+  return "";
+}
+
 Verdict AddToList(const View& view, const MemberView& member, const PlanMaker& plans) {
   const std::string why = member.name + " is scheduled and joins as a learner";
   const bool others_well = view.HasQuorum() && view.healthy_voters() == view.voters();
   if (!others_well) {
-    return plans.WaitBriefly(view, member.name, why, "all current members to be healthy");
+    return plans.WaitBriefly(view, member.name, why,
+                             "all current members to be healthy" + NameUnhealthyVoter(view));
   }
   if (view.learners() > 0) return plans.Wait(member.name, why, "the other learner to be promoted");
   if (Verdict contact = AwaitContact(view, member, plans)) return contact;

@@ -89,6 +89,12 @@ std::string RecoveryBlocker(const View& view, const QuorumAssessment& assessment
   return "";
 }
 
+std::string RemedyForNode(const PodFacts& pod) {
+  return "bring it back, or, if the volume can attach elsewhere, power off the machine and run "
+         "kubectl delete node " +
+         pod.node;
+}
+
 }  // namespace
 
 bool IsLeftBehind(const MemberView& member) {
@@ -172,15 +178,16 @@ std::string PodDeletionWait(const View& view, const PodFacts& pod) {
            view.desired().ns() + " delete pod " + pod.name + " --force";
   }
   if (!pod.node_silent_since) return text;
-  return text + "; its node " + pod.node +
-         " is unreachable: bring it back, or, if the volume can attach elsewhere, " +
-         "power off the machine and run kubectl delete node " + pod.node;
+  return text + "; its node " + pod.node + " is unreachable: " + RemedyForNode(pod);
 }
 
 std::string HealthWait(const View& view, const MemberView& member) {
   constexpr std::chrono::minutes kUsualStartMax{1};
   std::string text = "the member to become healthy: " + Symptom(member);
   const PodFacts* pod = member.pod();
+  // No other member could replace it.
+  if (pod != nullptr && pod->node_silent_since && view.members().size() == 1)
+    return text + "; " + RemedyForNode(*pod);
   if (!view.observed().nodes_forbidden || pod == nullptr || pod->node.empty()) return text;
   if (pod->terminating) return PodDeletionWait(view, *pod);
   if (pod->ready || pod->created > view.now() - kUsualStartMax) return text;
