@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/digest.h"
+#include "foundation/etcdclient/outage.h"
 #include "foundation/io/clock.h"
 #include "operator/access/accounts.h"
 #include "operator/access/connection.h"
@@ -17,6 +18,7 @@
 namespace quorate::op::controllers::auth {
 namespace {
 
+using etcdclient::IsOutage;
 using kube::Json;
 using runtime::EventType;
 using runtime::Requeue;
@@ -81,8 +83,10 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
       left.count() > 0) {
     return Requeue{std::min(left, interval)};
   }
-  const std::string problem = TRY(Sync(*cluster));
-  if (!problem.empty()) {
+  const Outcome outcome = TRY(Sync(*cluster));
+  // The conditions report an outage, which says nothing about authentication.
+  if (!outcome) return Requeue{kAccessRetryInterval};
+  if (const std::string& problem = *outcome; !problem.empty()) {
     // The cluster is not Ready while it lacks the authentication that it asks for.
     if (reported_.Remaining(key, problem, context_.Now()).count() > 0) return Requeue{interval};
     RecordEvent(*cluster, EventType::kWarning, "AuthenticationNotSet", problem);
@@ -94,25 +98,32 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
   return Requeue{interval};
 }
 
-Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& cluster) {
+Result<AuthenticationController::Outcome> AuthenticationController::Sync(
+    const api::EtcdCluster& cluster) {
   AdminConnection admin = TRY(members_.Connect(cluster));
   // An operator that logs in with root's password needs one first, and cannot replace it.
   if (admin.etcd && model::LogsInAsRoot(cluster) &&
       !TRY(pki::ReadRootSecret(context_.live, cluster)).stored) {
     const auto was_on = access::Accounts(*admin.etcd).IsAuthEnabled();
-    if (!was_on.ok() || *was_on)
-      return "Secret " + pki::RootSecretName(cluster.meta.name) + " must have root's password";
+    if (!was_on.ok() && IsOutage(was_on.error())) return Outcome();
+    if (!was_on.ok() || *was_on) {
+      return Outcome("Secret " + pki::RootSecretName(cluster.meta.name) +
+                     " must have root's password");
+    }
     pki::RootSecret root;
     root.password = access::NewPassword(random_);
     TRY(StoreRootSecret(cluster, root, /*enabled=*/true));
     admin = TRY(members_.Connect(cluster));
   }
-  if (!admin.etcd) return admin.obstacle.message;
+  if (!admin.etcd)
+    return admin.obstacle.reason == "ClusterNotAvailable" ? Outcome() : admin.obstacle.message;
   access::Accounts accounts(*admin.etcd);
   const auto is_on = accounts.IsAuthEnabled();
-  if (!is_on.ok()) return is_on.error().message;
-  const std::string problem = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
-                                                        : TRY(Disable(cluster, *is_on, admin));
+  if (!is_on.ok()) return IsOutage(is_on.error()) ? Outcome() : is_on.error().message;
+  const Outcome outcome = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
+                                                    : TRY(Disable(cluster, *is_on, admin));
+  if (!outcome) return outcome;
+  const std::string& problem = *outcome;
   const bool switched = problem.empty() && *is_on != cluster.spec.auth.enabled;
   auto record = ReviewAccounts(cluster, accounts, switched, context_.Now());
   if (record.ok()) {
@@ -121,18 +132,20 @@ Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& clust
   }
   if (record.ok() && (*is_on || switched))
     TRY(FinishRemovals(context_.live, cluster, accounts, context_.Now()));
-  if (!record.ok() && problem.empty())
-    return "cannot check for deleted users and roles: " + record.error().message;
-  if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return problem;
-  return "spec.auth.enabled has no effect yet: " + problem;
+  if (!record.ok() && problem.empty()) {
+    if (IsOutage(record.error())) return Outcome();
+    return Outcome("cannot check for deleted users and roles: " + record.error().message);
+  }
+  if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return Outcome(problem);
+  return Outcome("spec.auth.enabled has no effect yet: " + problem);
 }
 
-Result<std::string> AuthenticationController::Enable(const api::EtcdCluster& cluster, bool is_on,
-                                                     const AdminConnection& admin) {
+Result<AuthenticationController::Outcome> AuthenticationController::Enable(
+    const api::EtcdCluster& cluster, bool is_on, const AdminConnection& admin) {
   const std::string obstacle = pki::AuthenticationObstacle(cluster, admin.tls.certificate);
-  if (!is_on && !obstacle.empty()) return obstacle;
+  if (!is_on && !obstacle.empty()) return Outcome(obstacle);
   pki::RootSecret root = TRY(pki::ReadRootSecret(context_.live, cluster));
-  if (!root.problem.empty()) return root.problem;
+  if (!root.problem.empty()) return Outcome(root.problem);
   if (!root.stored) root.password = access::NewPassword(random_);
   // The annotation is set before authentication is enabled, and stays until it is disabled.
   TRY(StoreRootSecret(cluster, root, /*enabled=*/true));
@@ -146,30 +159,30 @@ Result<std::string> AuthenticationController::Enable(const api::EtcdCluster& clu
   }
   Status done = EnsureRootUser(cluster, root.password, *admin.etcd);
   if (done.ok() && !is_on) done = access::Accounts(*admin.etcd).SetAuthEnabled(true);
-  if (!done.ok()) return done.error().message;
+  if (!done.ok()) return IsOutage(done.error()) ? Outcome() : done.error().message;
   if (!is_on) {
     RecordEvent(cluster, EventType::kNormal, "AuthenticationOn",
                 "authentication is enabled; the root password is in Secret " + name);
   }
-  return std::string();
+  return Outcome("");
 }
 
-Result<std::string> AuthenticationController::Disable(const api::EtcdCluster& cluster, bool is_on,
-                                                      const AdminConnection& admin) {
-  if (!is_on) return std::string();
+Result<AuthenticationController::Outcome> AuthenticationController::Disable(
+    const api::EtcdCluster& cluster, bool is_on, const AdminConnection& admin) {
+  if (!is_on) return Outcome("");
   const pki::RootSecret root = TRY(pki::ReadRootSecret(context_.live, cluster));
   if (!IsEnabledBySpec(root, cluster)) {
-    return std::string(
+    return Outcome(
         "authentication is on although spec.auth.enabled is not true: it came with adopted or "
         "restored data, or was enabled with etcdctl; set spec.auth.enabled to true, or run: "
         "etcdctl auth disable");
   }
   const Status switched = access::Accounts(*admin.etcd).SetAuthEnabled(false);
-  if (!switched.ok()) return "authentication is still on: " + switched.error().message;
+  if (!switched.ok()) return Outcome("authentication is still on: " + switched.error().message);
   TRY(StoreRootSecret(cluster, root, /*enabled=*/false));
   RecordEvent(cluster, EventType::kNormal, "AuthenticationOff",
               "authentication is disabled; every client with a certificate has full access");
-  return std::string();
+  return Outcome("");
 }
 
 Status AuthenticationController::StoreRootSecret(const api::EtcdCluster& cluster,

@@ -31,13 +31,15 @@ class AuthenticationController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
-  // Returns a message about what blocks the change, or "" if etcd matches the spec.
-  Result<std::string> Sync(const api::EtcdCluster& cluster);
-  // These return the same. is_on: authentication is currently enabled.
-  Result<std::string> Enable(const api::EtcdCluster& cluster, bool is_on,
-                             const AdminConnection& admin);
-  Result<std::string> Disable(const api::EtcdCluster& cluster, bool is_on,
-                              const AdminConnection& admin);
+  // A message about what blocks the change; "" if etcd matches the spec, and nullopt if it does not
+  // respond.
+  using Outcome = std::optional<std::string>;
+
+  Result<Outcome> Sync(const api::EtcdCluster& cluster);
+  // is_on: authentication is currently enabled.
+  Result<Outcome> Enable(const api::EtcdCluster& cluster, bool is_on, const AdminConnection& admin);
+  Result<Outcome> Disable(const api::EtcdCluster& cluster, bool is_on,
+                          const AdminConnection& admin);
   // Creates or adopts the Secret, and records in it whether the spec has enabled authentication.
   Status StoreRootSecret(const api::EtcdCluster& cluster, const pki::RootSecret& root,
                          bool enabled);

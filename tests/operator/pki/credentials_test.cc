@@ -55,6 +55,25 @@ TEST_F(CredentialsTest, AnUnusableRootPasswordIsReportedUntilItIsCorrected) {
   EXPECT_TRUE(IsAuthEnabled());
 }
 
+// The condition Available lags behind both kinds of outage.
+TEST_F(CredentialsTest, AnOutageIsNotReportedAsAProblemOfAuthentication) {
+  const auto set_ready = [&](const char* status) {
+    api_.Mutate(resources::kPods, {"default", "a-1"},
+                [&](Json& pod) { pod["status"]["conditions"][0]["status"] = status; });
+  };
+  SetAuthentication(true);
+  set_ready("False");
+  Pass();
+  EXPECT_EQ(Events(), "");
+  set_ready("True");
+  etcd_.LoseAnswers(1000, /*after=*/false);
+  Soon();
+  EXPECT_EQ(Events(), "");
+  etcd_.LoseAnswers(0, /*after=*/false);
+  Soon();
+  EXPECT_TRUE(IsAuthEnabled());
+}
+
 TEST_F(CredentialsTest, ARestoredUserKeepsItsPassword) {
   SetAuthentication(true);
   PutUser("app");
