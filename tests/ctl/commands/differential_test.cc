@@ -258,6 +258,9 @@ bool IsKnownDifference(const Outcome& theirs, const Outcome& ours) {
     // For leases, etcdctl prints only the header as protobuf, and ours prints the whole response.
     const bool header = theirs.out.starts_with("\b") && ours.out.starts_with("\n");
     if (header && ours.out.find(theirs.out) != std::string::npos) return true;
+    // Our error also says which part of a transaction is missing.
+    if (theirs.err == "Error: EOF\n" && ours.err.starts_with("Error: EOF: "))
+      return theirs.out == ours.out;
     // Our error also names the given value, or the invalid flag in a transaction's line.
     return (stderr_has(theirs, "unknown consistency flag") &&
             stderr_has(ours, "unknown consistency flag")) ||
@@ -305,6 +308,19 @@ bool RunSeed(Pair& pair, std::uint64_t seed, std::uint64_t count) {
       << "again: QUORATE_SEED=" << seed << " QUORATE_LINES=" << count
       << " build/release/tests/ctl_differential_test";
   return true;
+}
+
+TEST(DifferentialTest, ATransactionWhoseInputEndsEarly) {
+  if (Part("etcd").empty() || Part("etcdctl").empty() || Part("etcdutl").empty()) FAIL() << kNoEtcd;
+  Pair pair;
+  EXPECT_TRUE(RunSeed(pair, 221778615, kLinesPerSeed));
+  GeneratedCommand line;
+  line.program = "etcdctl";
+  line.words = {std::string("--endpoints=") + kEndpoint, "txn"};
+  line.input = "\nput a b\n";
+  const Outcome ours = pair.ours.Run(line);
+  EXPECT_TRUE(ours.err.starts_with("Error: EOF: the empty line after")) << ours.Shown();
+  EXPECT_TRUE(IsKnownDifference(pair.theirs.Run(line), ours));
 }
 
 TEST(DifferentialTest, RandomCommandLinesBehaveAsInEtcdsTools) {
