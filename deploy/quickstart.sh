@@ -204,7 +204,6 @@ prepare_processes() {
   "$HERE/packages.sh" build processes >&2
   prepare_parts control_plane tools ${TOUR:+prebuilt_minio}
   build_programs
-  [ -x "$operator" ] || die "$operator does not exist; run this without --skip-build"
   start_kubernetes
   IMAGE_KEY=$(sha256sum <"$operator")
 }
@@ -277,9 +276,18 @@ check_space() {
   need_space "${sizes[@]}"
 }
 
+check_built() {
+  local bin=$BUILD/bin program
+  [ "$QUORATE_PODS" = containers ] || bin=${QUORATE_BIN:-$bin}
+  for program in "$bin"/{quorate-server,quoratectl,quorate-operator}; do
+    [ -x "$program" ] || die "$program does not exist; run this without --skip-build"
+  done
+}
+
 prepare() {
   if [ "$WHERE" = local ]; then
     choose_pods_for "$NAME"
+    [ -z "$SKIP_BUILD" ] || check_built
     check_space
     note_times
     "prepare_$QUORATE_PODS"

@@ -42,6 +42,7 @@ export QUORATE_STATE=$WORK/state QUORATE_PODS=processes
 refuses 'expected 1, 2 or 3' --nodes 9
 refuses '--cluster needs a value' --cluster
 refuses '--name needs a value' --name --no-tour
+QUORATE_BIN=$WORK/none refuses 'run this without --skip-build' --skip-build
 refuses 'lower-case letters' --name=My_Cluster
 refuses 'a repository and a tag' --cluster current --image registry.example.com:5000/quorate
 printf '#!/bin/sh\necho header; echo /dev/full 9000 8500 500 95%% /disk\n' | install /dev/stdin df
