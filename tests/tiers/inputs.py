@@ -19,7 +19,7 @@ COMPILED = ("*.cc", "*.h", "*.proto", "*.cmake", "*.cmake.in", "*CMakeLists.txt"
 DOCS = ("docs/*", "*.md", "tests/bench/results/*")
 SINGLE_TESTS = ("deploy/arm64.sh", "deploy/release*", "tests/bench/*.py", "tests/bench/compare", "tests/clients/*",
                 "tests/conformance/suite/*", "tests/docs/*", "tests/e2e/cases/*", "tests/fuzz/*", "tests/helm/*",
-                "tests/install/*", "tests/partial_failures/*", "tests/release/*", "tests/sanitizers/*",
+                "tests/install/*", "tests/mutants/*", "tests/partial_failures/*", "tests/release/*", "tests/sanitizers/*",
                 "tests/storage_faults/*", "tests/tidy/*", "tests/tiers/*")
 END_TO_END = ("deploy/*.sh", "deploy/local/*", "deploy/tour/*", "plugin/*", "tests/bench/*", "tests/e2e/*", "Dockerfile",
               ".dockerignore")

@@ -42,6 +42,7 @@ class InputsTest(unittest.TestCase):
             "tests/clients/java/Matrix.java": {"partial_failures.three_faults"},
             "tests/conformance/suite/known-failures.txt": JUDGES,
             "tests/e2e/cases/mission.sh": {"e2e.namespace_admin", "e2e.shipped_image"},
+            "tests/mutants/bank.txt": {"mutants.all"},
             "tests/partial_failures/releases/0.5.txt": {"partial_failures.three_faults"},
             "tests/storage_faults/model.py": {"storage_faults.sample"},
         }.items():
