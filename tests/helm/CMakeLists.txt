@@ -20,5 +20,5 @@ add_test(NAME helm.olm_upgrade COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with-
   ${CMAKE_CURRENT_SOURCE_DIR}/olm_upgrade.py)
 set_tests_properties(helm.olm_upgrade PROPERTIES LABELS "unit;extended" TIMEOUT 120)
 
-add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -buildvcs=false -trimpath -gcflags=all=-dwarf=false ./...)
+add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -vet=off -buildvcs=false -trimpath -gcflags=all=-dwarf=false ./...)
 set_tests_properties(plugin PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 40 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""lint.py: runs clang-tidy on changed C++, and shellcheck on all scripts.
+"""lint.py: runs clang-tidy on changed C++, go vet on changed Go modules, and shellcheck on all scripts.
 
 Usage: tests/tidy/lint.py [--build DIRECTORY] [--since COMMIT] [--added] [--deep] [--jobs N] [FILE...]
        tests/tidy/lint.py [--build DIRECTORY] --move-mark
@@ -38,6 +38,7 @@ CLANG = "clang++-22"  # makes precompiled headers, which only the same version o
 LARGE_HEADERS = ("gmock/gmock.h", "gtest/gtest.h", "nlohmann/json.hpp", "proto/rpc.pb.h")
 GCC_ONLY = ("-W", "-ffold-", "-flto", "-ffat-lto-objects")  # prefixes of flags that clang does not get
 CPP = ("*.cc", "*.h")
+GO = ("*.go", "*go.mod", "*go.sum")
 CODE = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])'|(?!//).)*""")  # a line up to its comment
 
 Lines = list[list[int]]  # first and last line of each changed part
@@ -86,7 +87,7 @@ def base_commit(given: str | None) -> str:
 
 def check_committed(commit: str) -> None:
     """The mark names a commit, but clang-tidy reads the work tree."""
-    if names := run("git", "diff", "--name-only", commit, "--", *CPP, ".clang-tidy").split():
+    if names := run("git", "diff", "--name-only", commit, "--", *CPP, *GO, ".clang-tidy").split():
         fail(f"--move-mark: commit your changes, and run it again: {' '.join(names)}")
 
 
@@ -185,6 +186,22 @@ def shell_scripts(names: list[str]) -> list[str]:
         with (ROOT / name).open("rb") as file:
             return re.match(rb"#!.*\b(ba)?sh\b", file.readline(200)) is not None
     return [name for name in names if (ROOT / name).is_file() and (name.endswith(".sh") or is_script(name))]
+
+
+def changed_modules(base: str, only: set[str] | None) -> list[str]:
+    """The directories of the Go modules that have changed. Vetting one analyzes all its dependencies, which takes minutes."""
+    names = run("git", "diff", "--name-only", "--no-renames", base, "--", *GO).splitlines()
+    names += run("git", "ls-files", "--others", "--exclude-standard", "--", *GO).splitlines()
+    modules = {next((folder for folder in Path(name).parents if (ROOT / folder / "go.mod").exists()), None) for name in names
+               if only is None or name in only}
+    return sorted(str(module) for module in modules if module)
+
+
+def vet(module: str) -> str:
+    """What go vet finds; empty: nothing. The flags are those of the builds, so that Go's cache has the compiled packages."""
+    result = subprocess.run(["go", "-C", module, "vet", "-buildvcs=false", "-trimpath", "-gcflags=all=-dwarf=false", "./..."],
+                            cwd=ROOT, env={**os.environ, "CGO_ENABLED": "0", "GOTOOLCHAIN": "local"}, capture_output=True, text=True)
+    return f"go vet in {module}:\n{result.stderr}" if result.returncode else ""
 
 
 class Precompiled:
@@ -303,6 +320,10 @@ def main() -> int:
         if shown.returncode:
             print(shown.stdout + shown.stderr)
             findings += 1
+    modules = changed_modules(base, names if options.files else None)
+    for found in filter(None, map(vet, modules)):
+        print(found, flush=True)
+        findings += 1
     tidy = Tidy(changed, options.deep)
     sources = tidy.sources({name for name in names if name in changed})
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
@@ -312,7 +333,7 @@ def main() -> int:
                 findings += 1
             elif sys.stderr.isatty():
                 print(f"\r{number}/{len(sources)} ", end="", file=sys.stderr, flush=True)
-    print(f"lint: {len(scripts)} scripts and {len(sources)} C++ sources read, findings in {findings}")
+    print(f"lint: {len(scripts)} scripts, {len(modules)} Go modules and {len(sources)} C++ sources read, findings in {findings}")
     if options.move_mark and not findings:
         check_committed(head)
         MARK.write_text(mark_text(head))

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# lint-python-go.sh: runs ruff on new Python, mypy on new Python outside tests/, and go vet on the Go modules.
+# lint-python.sh: runs ruff on new Python, and mypy on new Python outside tests/.
 #
-# Usage: tests/tidy/lint-python-go.sh
+# Usage: tests/tidy/lint-python.sh
 #
 # ruff and mypy are installed from PyPI into ~/.cache/quorate when they are first needed.
 set -euo pipefail
@@ -16,13 +16,7 @@ EXEMPT=(tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134e
 mapfile -t python < <({ git grep --untracked -l '' '*.py'; git grep --untracked -Il '^#!.*python'; } | sort -u |
   grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
 mapfile -t typed < <(printf '%s\n' "${python[@]}" | sed '/^tests\//d')
-# tests/neighbours takes minutes to compile, so the extended tier checks it (neighbours.vet).
-mapfile -t modules < <(git ls-files '*go.mod' ':!tests/neighbours')
 
 run_tool $RUFF check --no-cache "${python[@]}"
 [ ${#typed[@]} = 0 ] || run_tool $MYPY --strict --scripts-are-modules --cache-dir=/dev/null "${typed[@]}"
-for module in "${modules[@]}"; do
-  # With the flags of tests/clients/run, so that Go's cache has the compiled packages.
-  GOTOOLCHAIN=local CGO_ENABLED=0 go -C "$(dirname "$module")" vet -trimpath -gcflags=all=-dwarf=false ./...
-done
-printf 'lint: %d Python files, %d of them typed, and %d Go modules are clean\n' ${#python[@]} ${#typed[@]} ${#modules[@]}
+printf 'lint: %d Python files, %d of them typed, are clean\n' ${#python[@]} ${#typed[@]}
