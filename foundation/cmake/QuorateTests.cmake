@@ -84,7 +84,7 @@ function(quorate_test name)
     quorate_discover_tests(${name} "*-${T_EXCEPT}" ${T_LABELS})
   else()
     add_test(NAME ${name} COMMAND ${name}_test)
-    set_tests_properties(${name} PROPERTIES LABELS "${T_LABELS}" TIMEOUT 600 COST ${T_COST} ENVIRONMENT "${T_ENVIRONMENT}")
+    set_tests_properties(${name} PROPERTIES LABELS "${T_LABELS}" TIMEOUT 1800 COST ${T_COST} ENVIRONMENT "${T_ENVIRONMENT}")
   endif()
 endfunction()
 

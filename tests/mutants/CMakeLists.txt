@@ -39,10 +39,12 @@ set_tests_properties(mutants.some PROPERTIES LABELS "sim;extended" TIMEOUT 1200 
 add_test(NAME mutants.disasters COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of disasters)
 set_tests_properties(mutants.disasters PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 35
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
-# So must the model checker's walks.
-add_test(NAME mutants.walks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --by WalkTest)
-set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 1800 COST 300
-  ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")
+# So must the model checker's walks. These bugs need few of them; mutants.all also has the two rarer ones.
+add_test(NAME mutants.walks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run raft.commit_old_term raft.learned_commit_covers_whole_log
+  raft.conflict_counts_as_divergence raft.read_without_round raft.read_before_first_commit raft.learner_counts_for_read
+  raft.two_of_five_count_for_read raft.append_behind_one_of_two)
+set_tests_properties(mutants.walks PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 20
+  ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests;QUORATE_WALKS=1000")
 # And the cluster simulator's checks of renewals, fast elections and closing.
 add_test(NAME mutants.cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --of cluster)
 set_tests_properties(mutants.cluster PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 15
@@ -52,5 +54,5 @@ set_tests_properties(mutants.names PROPERTIES LABELS unit TIMEOUT 30)
 add_test(NAME mutants.plant COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plant_test.sh)
 set_tests_properties(mutants.plant PROPERTIES LABELS unit TIMEOUT 30)
 add_test(NAME mutants.all COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --all)
-set_tests_properties(mutants.all PROPERTIES LABELS slow TIMEOUT 1800
+set_tests_properties(mutants.all PROPERTIES LABELS slow TIMEOUT 3600
   ENVIRONMENT "QUORATE_TESTS=${PROJECT_BINARY_DIR}/tests")

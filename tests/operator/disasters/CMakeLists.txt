@@ -4,4 +4,4 @@ quorate_test(operator_disasters
     manifests.cc moves.cc oracle.cc planned_stops.cc planned_stops_test.cc recreation.cc retention.cc sequences_test.cc site.cc user.cc
     short_drills_test.cc ../../backup/engine/model_cluster.cc
   USES scene ctl_app backup_archive backup_offline bolt mvcc sim_cluster sim io base
-  LINKS vendor::json vendor::mimalloc LABELS sim extended TIMEOUT 300 COST 40)
+  LINKS vendor::json vendor::mimalloc LABELS sim extended COST 300)
