@@ -10,11 +10,11 @@ set_tests_properties(helm.permissions PROPERTIES LABELS unit TIMEOUT 60)
 
 # Without conda-forge, this one first compiles Helm 3.
 add_test(NAME helm.cluster_chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_chart.sh)
-set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOUT 1200 COST 45)
+set_tests_properties(helm.cluster_chart PROPERTIES LABELS slow TIMEOUT 1200 COST 45)
 
 add_test(NAME helm.released_values COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with-pyyaml
   ${CMAKE_CURRENT_SOURCE_DIR}/released_values.py)
-set_tests_properties(helm.released_values PROPERTIES LABELS "unit;extended" TIMEOUT 600 COST 20 SKIP_RETURN_CODE 77)
+set_tests_properties(helm.released_values PROPERTIES LABELS slow TIMEOUT 600 COST 20 SKIP_RETURN_CODE 77)
 
 add_test(NAME helm.olm_upgrade COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with-pyyaml
   ${CMAKE_CURRENT_SOURCE_DIR}/olm_upgrade.py)

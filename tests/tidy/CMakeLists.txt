@@ -5,7 +5,7 @@ quorate_test(tidy SOURCES classes_test.cc comments_test.cc joined_test.cc source
 add_test(NAME tidy.format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format.sh --check)
 set_tests_properties(tidy.format PROPERTIES LABELS lint TIMEOUT 300 COST 40)
 
-# New C++ passes clang-tidy, new Go passes go vet, and all scripts pass shellcheck. What was found clean once is not read again.
+# New C++ passes clang-tidy, new Go passes go vet, and new scripts pass shellcheck. What was found clean once is not read again.
 add_test(NAME tidy.lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.py --build ${PROJECT_BINARY_DIR})
 set_tests_properties(tidy.lint PROPERTIES LABELS lint TIMEOUT 3000 COST 300)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""lint.py: runs clang-tidy on changed C++, go vet on changed Go modules, and shellcheck on all scripts.
+"""lint.py: runs clang-tidy on changed C++, go vet on changed Go modules, and shellcheck on changed scripts.
 
 Usage: tests/tidy/lint.py [--build DIRECTORY] [--since COMMIT] [--added] [--deep] [--jobs N] [FILE...]
        tests/tidy/lint.py [--build DIRECTORY] --move-mark
@@ -86,8 +86,8 @@ def base_commit(given: str | None) -> str:
 
 
 def check_committed(commit: str) -> None:
-    """The mark names a commit, but clang-tidy reads the work tree."""
-    if names := run("git", "diff", "--name-only", commit, "--", *CPP, *GO, ".clang-tidy").split():
+    """The mark names a commit, but the linters read the work tree."""
+    if names := run("git", "diff", "--name-only", commit, "--", ".", f":!{MARK.relative_to(ROOT)}").split():
         fail(f"--move-mark: commit your changes, and run it again: {' '.join(names)}")
 
 
@@ -188,12 +188,15 @@ def shell_scripts(names: list[str]) -> list[str]:
     return [name for name in names if (ROOT / name).is_file() and (name.endswith(".sh") or is_script(name))]
 
 
-def changed_modules(base: str, only: set[str] | None) -> list[str]:
-    """The directories of the Go modules that have changed. Vetting one analyzes all its dependencies, which takes minutes."""
-    names = run("git", "diff", "--name-only", "--no-renames", base, "--", *GO).splitlines()
-    names += run("git", "ls-files", "--others", "--exclude-standard", "--", *GO).splitlines()
-    modules = {next((folder for folder in Path(name).parents if (ROOT / folder / "go.mod").exists()), None) for name in names
-               if only is None or name in only}
+def changed_files(base: str) -> set[str]:
+    names = run("git", "diff", "--name-only", "--no-renames", base) + run("git", "ls-files", "--others", "--exclude-standard")
+    return set(names.splitlines())
+
+
+def go_modules(names: set[str]) -> list[str]:
+    """The directories of the Go modules that have these files. Vetting one analyzes all its dependencies, which takes minutes."""
+    paths = [Path(name) for name in names if any(map(Path(name).match, GO))]
+    modules = {next((folder for folder in path.parents if (ROOT / folder / "go.mod").exists()), None) for path in paths}
     return sorted(str(module) for module in modules if module)
 
 
@@ -314,13 +317,14 @@ def main() -> int:
         print(f"lint: no code changed, so not read: {' '.join(unchanged)}", file=sys.stderr)
     findings = 0
 
-    scripts = shell_scripts(sorted(names) if options.files else run("git", "ls-files").splitlines())
+    files = names if options.files else changed_files(base)
+    scripts = shell_scripts(sorted(files))
     if scripts:
         shown = subprocess.run(["shellcheck", "--severity=warning", *scripts], cwd=ROOT, capture_output=True, text=True)
         if shown.returncode:
             print(shown.stdout + shown.stderr)
             findings += 1
-    modules = changed_modules(base, names if options.files else None)
+    modules = go_modules(files)
     for found in filter(None, map(vet, modules)):
         print(found, flush=True)
         findings += 1

@@ -59,17 +59,21 @@ class MarkTest(unittest.TestCase):
     def test_a_go_module_is_vetted_until_the_mark_has_passed_it(self) -> None:
         module = self.root / "tool"
         module.mkdir()
-        (module / "go.mod").write_text("module tool\n")
-        (module / "a.go").write_text("package tool\n\nfunc f(a int) { a = a }\n")
+        (module / "go.mod").write_text("module example\n")
+        (module / "a.go").write_text("package example\n\nfunc f(a int) { a = a }\n")
         self.expect(1, "self-assignment")
         self.expect(1, "self-assignment", str(module / "a.go"))
         self.commit("")
         self.expect(1, "self-assignment", "--move-mark")
-        (module / "a.go").write_text("package tool\n")
+        (module / "a.go").write_text("package example\n")
         self.expect(2, "commit your", "--move-mark")
         self.commit("")
         self.expect(0, "1 Go modules", "--move-mark")
         self.expect(0, "0 Go modules")
+
+    def test_a_changed_script_is_checked(self) -> None:
+        (self.root / "a.sh").write_text("#!/bin/sh\ncd somewhere\n")
+        self.expect(1, "SC2164")
 
     def test_an_edited_mark_is_refused(self) -> None:
         self.mark.write_text(self.mark.read_text().replace(self.base, self.commit("int* p = 0;\n")))

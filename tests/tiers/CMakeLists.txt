@@ -66,6 +66,7 @@ quorate_slow_test(full.disasters QUORATE_SEEDS=50 $<TARGET_FILE:operator_disaste
 set_tests_properties(full.disasters PROPERTIES COST 2000)  # the longest of its batch starts first
 quorate_slow_test(full.operator QUORATE_SEEDS=2000 $<TARGET_FILE:operator_scenarios_test> --gtest_filter=*Seeds*)
 quorate_slow_test(full.operator_states QUORATE_STATES=2000000 $<TARGET_FILE:operator_states_test>)
+quorate_slow_test(full.walks $<TARGET_FILE:walks_test>)
 quorate_slow_test(full.planner QUORATE_WALKS=300 $<TARGET_FILE:operator_plan_test>)
 quorate_slow_test(full.malformed_objects QUORATE_RUNS=100 $<TARGET_FILE:operator_malformed_test>)
 quorate_slow_test(full.requests $<TARGET_FILE:requests_test> --gtest_filter=RequestsTest.*)

@@ -10,6 +10,7 @@ from inputs import ON_DEBIAN_13, Inputs, find_release_build, read_commands
 from snapshot import take_snapshot
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+PARTIAL_FAILURES = {f"partial_failures.{name}" for name in ("short", "matrix_restarts", "three_faults")}
 JUDGES = {"judges.etcd_3_7", "judges.kubernetes", "judges.robustness"}
 OF_THE_RELEASE = JUDGES | {"debian13.rollback", "full.chaos", "partial_failures.three_faults", "storage_faults.sample"}
 
@@ -39,11 +40,11 @@ class InputsTest(unittest.TestCase):
             "docs/applications/kamaji.md": {"e2e.applications"},
             "docs/backup/rehearsal.md": {"e2e.rehearsal"},
             "docs/backup/storage-backends.md": {"e2e.strict_namespace"},
-            "tests/clients/java/Matrix.java": {"partial_failures.three_faults"},
+            "tests/clients/java/Matrix.java": PARTIAL_FAILURES,
             "tests/conformance/suite/known-failures.txt": JUDGES,
             "tests/e2e/cases/mission.sh": {"e2e.namespace_admin", "e2e.shipped_image"},
             "tests/mutants/bank.txt": {"mutants.all"},
-            "tests/partial_failures/releases/0.5.txt": {"partial_failures.three_faults"},
+            "tests/partial_failures/releases/0.5.txt": PARTIAL_FAILURES,
             "tests/storage_faults/model.py": {"storage_faults.sample"},
         }.items():
             self.assertEqual(self.find_dependents(path), parts, path)

@@ -12,12 +12,13 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 tier=$1 e2e=$2 target=default_tier parts=(control_plane minio gojq tools) neighbours=() releases=()
 shift 2
 [ "$tier" = default ] || target=all_tests parts+=(etcd helm3)
-[[ $tier == default || $tier == slow ]] || parts+=(azurite gcs promtool actionlint)
+[[ $tier == default || $tier == slow ]] || parts+=(promtool actionlint)
 for name in "$@"; do
   case $name in
     e2e.gitops | e2e.strict_namespace) neighbours+=(gitops) ;;
     e2e.release_deletion) neighbours+=(gitops argo) ;;
     e2e.cert_manager) neighbours+=(cert-manager) ;;
+    backup_objectstore_contract.emulators) parts+=(azurite gcs) ;;
     e2e.prometheus) parts+=(prometheus) ;;
     e2e.upgrade_0_6* | debian13.rollback) releases=(e3cedffc) ;;
   esac

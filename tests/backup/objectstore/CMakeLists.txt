@@ -3,9 +3,9 @@ quorate_test(backup_objectstore SOURCES aws_endpoint_test.cc aws_identity_test.c
   USES backup_objectstore net test_peers http LABELS unit COST 30)
 quorate_test(backup_objectstore_contract SOURCES contract_test.cc USES backup_objectstore test_peers LABELS contract default)
 
-# Only the extended tier installs the emulators of Azure and Google Cloud Storage.
+# Only this slow test installs the emulators of Azure and Google Cloud Storage.
 set(emulated "*/Azure:*/Google")
 set_tests_properties(backup_objectstore_contract PROPERTIES ENVIRONMENT "GTEST_FILTER=-${emulated}")
 add_test(NAME backup_objectstore_contract.emulators COMMAND backup_objectstore_contract_test --gtest_filter=${emulated})
-set_tests_properties(backup_objectstore_contract.emulators PROPERTIES LABELS "contract;extended" TIMEOUT 600
+set_tests_properties(backup_objectstore_contract.emulators PROPERTIES LABELS slow TIMEOUT 600
   FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}")

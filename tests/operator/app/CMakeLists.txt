@@ -8,12 +8,12 @@ quorate_test_library(scene SOURCES cluster_scenarios.cc backup_task_scenarios.cc
 quorate_test(operator_scenarios APART
   SOURCES end_to_end_test.cc reattach_test.cc seeds_test.cc scenarios_test.cc upgrade_test.cc users_test.cc
   USES scene operator_app operator_access operator_config operator_runtime operator_kube sim_cluster sim_kube sim io base
-  LINKS vendor::json vendor::mimalloc LABELS sim TIMEOUT 900 COST 100)
+  LINKS vendor::json vendor::mimalloc LABELS sim TIMEOUT 900 COST 100 ENVIRONMENT QUORATE_SEEDS=80)
 add_test(NAME operator_scenarios.every_fault COMMAND operator_scenarios_test --gtest_filter=ScenariosTest.*)
 set_tests_properties(operator_scenarios.every_fault PROPERTIES LABELS slow TIMEOUT 3600 ENVIRONMENT QUORATE_ONE_IN=1
   FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}")
 quorate_test(operator_malformed SOURCES malformed_test.cc USES scene operator_app base
-  LINKS vendor::json vendor::mimalloc LABELS sim extended TIMEOUT 300)
+  LINKS vendor::json vendor::mimalloc LABELS sim extended ENVIRONMENT QUORATE_RUNS=15)
 add_test(NAME seeds.malformed_objects COMMAND operator_malformed_test)
 set_tests_properties(seeds.malformed_objects PROPERTIES LABELS slow TIMEOUT 1800 ENVIRONMENT QUORATE_RUNS=100000)
 quorate_test(operator_release SOURCES release_test.cc release_deletion_test.cc image_test.cc platform_test.cc
@@ -28,7 +28,7 @@ add_test(NAME full.fleet COMMAND operator_fleet_test --gtest_filter=*ABadDefault
 set_tests_properties(full.fleet PROPERTIES LABELS slow TIMEOUT 3600 ENVIRONMENT QUORATE_NAMESPACES=200
   FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}")
 # A separate program, because it asks the C library's malloc how much memory a cluster needs.
-quorate_test(operator_many SOURCES many_clusters_test.cc USES scene operator_app LINKS vendor::json LABELS sim extended COST 50)
+quorate_test(operator_many SOURCES many_clusters_test.cc USES scene operator_app LINKS vendor::json LABELS slow)
 quorate_test(operator_real APART SOURCES real_apiserver_test.cc
   USES operator_kube io base test_peers LINKS vendor::json LABELS contract TIMEOUT 180)
 add_dependencies(operator_real_test quorate-operator)

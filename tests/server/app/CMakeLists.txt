@@ -31,3 +31,4 @@ foreach(name audit data_directory diagnostics directory_snapshot draining drop_i
   set_tests_properties(server_scripts.${name} PROPERTIES LABELS conformance TIMEOUT 600 COST 50
     ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()
+set_tests_properties(server_scripts.data_directory PROPERTIES LABELS slow)

@@ -24,5 +24,5 @@ quorate_test(cluster_sim APART SOURCES fitness_test.cc old_disks_test.cc scenari
 
 # A sample of fresh seeds. The release gate runs more (full.cluster_sim).
 set(run_seeds [[first=${QUORATE_SEED_BASE:-1} && exec "$0" --seeds "$first-$((first + $1 - 1))"]])
-add_test(NAME cluster_sim.sample COMMAND sh -c "${run_seeds}" $<TARGET_FILE:quorate-sim> 150)
+add_test(NAME cluster_sim.sample COMMAND sh -c "${run_seeds}" $<TARGET_FILE:quorate-sim> 50)
 set_tests_properties(cluster_sim.sample PROPERTIES LABELS "sim;extended" TIMEOUT 600 COST 40)

@@ -11,8 +11,8 @@ quorate_test(operator_act SOURCES admission_test.cc self_healing_test.cc etcd_po
   USES operated_cluster operator_controllers_cluster operator_controllers_restore LINKS vendor::json vendor::mimalloc LABELS unit sim COST 150)
 quorate_test(operator_planned_stop SOURCES planned_stop_test.cc
   USES operated_cluster operator_controllers_cluster LINKS vendor::json vendor::mimalloc LABELS unit sim)
-quorate_test(operator_migration APART SOURCES checked_writer.cc migration_test.cc server_change_test.cc
-  USES real_members operator_controllers_cluster LINKS vendor::json LABELS conformance TIMEOUT 120)
+quorate_test(operator_migration SOURCES checked_writer.cc migration_test.cc server_change_test.cc
+  USES real_members operator_controllers_cluster LINKS vendor::json LABELS slow)
 add_dependencies(operator_migration_test quorate-server)
 quorate_test(operator_encryption APART SOURCES encryption_test.cc
   USES real_members net operator_controllers_cluster LINKS vendor::json LABELS conformance TIMEOUT 400)
