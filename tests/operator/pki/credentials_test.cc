@@ -55,7 +55,7 @@ TEST_F(CredentialsTest, AnUnusableRootPasswordIsReportedUntilItIsCorrected) {
   EXPECT_TRUE(IsAuthEnabled());
 }
 
-// The condition Available lags behind both kinds of outage.
+// The condition Available lags behind each kind of outage.
 TEST_F(CredentialsTest, AnOutageIsNotReportedAsAProblemOfAuthentication) {
   const auto set_ready = [&](const char* status) {
     api_.Mutate(resources::kPods, {"default", "a-1"},
@@ -72,6 +72,9 @@ TEST_F(CredentialsTest, AnOutageIsNotReportedAsAProblemOfAuthentication) {
   etcd_.LoseAnswers(0, /*after=*/false);
   Soon();
   EXPECT_TRUE(IsAuthEnabled());
+  etcd_.Stop(kube::Uid(api_.Peek(resources::kPods, {"default", "a-1"})));
+  Later();
+  EXPECT_THAT(Events(), Not(HasSubstr("AuthenticationNotSet")));
 }
 
 TEST_F(CredentialsTest, ARestoredUserKeepsItsPassword) {
