@@ -70,9 +70,9 @@ class InputsTest(unittest.TestCase):
     def test_the_server_counts_for_every_other_part(self) -> None:
         self.assertEqual(self.find_dependents("build/release/bin/quorate-server"), self.inputs.keys() - OF_THE_RELEASE)
 
-    def test_the_operator_counts_only_for_parts_with_kubernetes(self) -> None:
-        self.assertEqual(self.find_dependents("build/release/bin/quorate-operator"),
-                         {part.name for part in self.parts if part.matches("e2e")})
+    def test_the_operator_counts_only_for_parts_with_kubernetes_or_helm(self) -> None:
+        self.assertEqual(self.find_dependents("build/release/bin/quorate-operator"),  # its chart has the same name
+                         {part.name for part in self.parts if part.matches("e2e") or part.matches("helm")})
 
     def test_the_gate_is_planned_for_two_hours(self) -> None:
         self.assertLessEqual(estimate_minutes(self.parts), 120)
