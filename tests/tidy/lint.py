@@ -61,7 +61,7 @@ def skip(reason: str) -> None:
 def mark_text(commit: str) -> str:
     """The checksum detects an edit by hand. It is no defense against forgery."""
     checksum = hashlib.sha256(f"lint mark {commit}".encode()).hexdigest()
-    return ("# lint.py checks the C++ that changed since this commit. Only `tests/tidy/lint.py --move-mark` edits this file.\n"
+    return ("# lint.py checks the code that changed since this commit. Only `tests/tidy/lint.py --move-mark` edits this file.\n"
             f"commit {commit}\nchecksum {checksum}\n")
 
 

@@ -262,6 +262,12 @@ bool HasFamilies(const plan::Desired& desired, const Json& service) {
          api::IpFamilyPolicyOf(desired.cluster) == "SingleStack";
 }
 
+std::optional<plan::Time> ReadyStatusSince(const Json& node, std::string_view status) {
+  const Json* ready = ConditionOf(node, "Ready");
+  if (ready == nullptr || kube::Text(*ready, "/status") != status) return std::nullopt;
+  return api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
+}
+
 }  // namespace
 
 plan::PodFacts PodFactsOf(const Json& pod) {
@@ -352,15 +358,11 @@ plan::VolumeFacts VolumeFactsOf(const Json& claim) {
 // that the node controller has not heard from the kubelet (Kubernetes' reference of node status,
 // conditions).
 std::optional<plan::Time> NodeSilentSince(const Json& node) {
-  const Json* ready = ConditionOf(node, "Ready");
-  if (ready == nullptr || kube::Text(*ready, "/status") != "Unknown") return std::nullopt;
-  return api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
+  return ReadyStatusSince(node, "Unknown");
 }
 
 std::optional<plan::Time> NodeReadySince(const Json& node) {
-  const Json* ready = ConditionOf(node, "Ready");
-  if (ready == nullptr || kube::Text(*ready, "/status") != "True") return std::nullopt;
-  return api::ParseTime(kube::Text(*ready, "/lastTransitionTime"));
+  return ReadyStatusSince(node, "True");
 }
 
 // containerd reports the first reason with exit code 255, and the kubelet the second with 137.

@@ -18,7 +18,6 @@
 namespace quorate::op::controllers::auth {
 namespace {
 
-using etcdclient::IsOutage;
 using kube::Json;
 using runtime::EventType;
 using runtime::Requeue;
@@ -35,6 +34,13 @@ bool IsEnabledBySpec(const pki::RootSecret& root, const api::EtcdCluster& cluste
   const std::string mark = kube::Annotation(*root.stored, kAnnotationOn);
   // Release 0.2.0 wrote "true", and made the cluster the Secret's owner.
   return (mark == "true" ? kube::ControllerUid(*root.stored) : mark) == cluster.meta.uid;
+}
+
+// The problem to report for an error of etcd. An outage is none: the conditions report it, and it
+// says nothing about authentication.
+std::optional<std::string> DescribeRefusal(const Error& error, const std::string& prefix = "") {
+  if (etcdclient::IsOutage(error)) return std::nullopt;
+  return prefix + error.message;
 }
 
 }  // namespace
@@ -84,7 +90,6 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
     return Requeue{std::min(left, interval)};
   }
   const Outcome outcome = TRY(Sync(*cluster));
-  // The conditions report an outage, which says nothing about authentication.
   if (!outcome) return Requeue{kAccessRetryInterval};
   if (const std::string& problem = *outcome; !problem.empty()) {
     // The cluster is not Ready while it lacks the authentication that it asks for.
@@ -105,7 +110,7 @@ Result<AuthenticationController::Outcome> AuthenticationController::Sync(
   if (admin.etcd && model::LogsInAsRoot(cluster) &&
       !TRY(pki::ReadRootSecret(context_.live, cluster)).stored) {
     const auto was_on = access::Accounts(*admin.etcd).IsAuthEnabled();
-    if (!was_on.ok() && IsOutage(was_on.error())) return Outcome();
+    if (!was_on.ok() && etcdclient::IsOutage(was_on.error())) return Outcome();
     if (!was_on.ok() || *was_on) {
       return Outcome("Secret " + pki::RootSecretName(cluster.meta.name) +
                      " must have root's password");
@@ -119,7 +124,7 @@ Result<AuthenticationController::Outcome> AuthenticationController::Sync(
     return admin.obstacle.reason == "ClusterNotAvailable" ? Outcome() : admin.obstacle.message;
   access::Accounts accounts(*admin.etcd);
   const auto is_on = accounts.IsAuthEnabled();
-  if (!is_on.ok()) return IsOutage(is_on.error()) ? Outcome() : is_on.error().message;
+  if (!is_on.ok()) return DescribeRefusal(is_on.error());
   const Outcome outcome = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
                                                     : TRY(Disable(cluster, *is_on, admin));
   if (!outcome) return outcome;
@@ -132,10 +137,8 @@ Result<AuthenticationController::Outcome> AuthenticationController::Sync(
   }
   if (record.ok() && (*is_on || switched))
     TRY(FinishRemovals(context_.live, cluster, accounts, context_.Now()));
-  if (!record.ok() && problem.empty()) {
-    if (IsOutage(record.error())) return Outcome();
-    return Outcome("cannot check for deleted users and roles: " + record.error().message);
-  }
+  if (!record.ok() && problem.empty())
+    return DescribeRefusal(record.error(), "cannot check for deleted users and roles: ");
   if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return Outcome(problem);
   return Outcome("spec.auth.enabled has no effect yet: " + problem);
 }
@@ -159,7 +162,7 @@ Result<AuthenticationController::Outcome> AuthenticationController::Enable(
   }
   Status done = EnsureRootUser(cluster, root.password, *admin.etcd);
   if (done.ok() && !is_on) done = access::Accounts(*admin.etcd).SetAuthEnabled(true);
-  if (!done.ok()) return IsOutage(done.error()) ? Outcome() : done.error().message;
+  if (!done.ok()) return DescribeRefusal(done.error());
   if (!is_on) {
     RecordEvent(cluster, EventType::kNormal, "AuthenticationOn",
                 "authentication is enabled; the root password is in Secret " + name);
@@ -178,7 +181,7 @@ Result<AuthenticationController::Outcome> AuthenticationController::Disable(
         "etcdctl auth disable");
   }
   const Status switched = access::Accounts(*admin.etcd).SetAuthEnabled(false);
-  if (!switched.ok()) return Outcome("authentication is still on: " + switched.error().message);
+  if (!switched.ok()) return DescribeRefusal(switched.error(), "authentication is still on: ");
   TRY(StoreRootSecret(cluster, root, /*enabled=*/false));
   RecordEvent(cluster, EventType::kNormal, "AuthenticationOff",
               "authentication is disabled; every client with a certificate has full access");

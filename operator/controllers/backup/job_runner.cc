@@ -94,7 +94,7 @@ Result<Job> JobRunner::JobOf(const std::string& owner_uid, std::optional<Json> p
       kube::IsDeleting(job.pod) ? JobState(Terminating(job.pod, context_.Now())) : ReadJob(job.pod);
   auto* running = std::get_if<JobRunning>(&job.state);
   if (IsStrandedPod(context_.cached, job.pod)) {
-    const std::string problem = TRY(DescribeStrandedPod(context_, job.pod));
+    const std::string problem = DescribeStrandedPod(context_, job.pod);
     if (running != nullptr) running->problem = problem;
     if (auto* blocked = std::get_if<JobBlocked>(&job.state)) blocked->message = problem;
     return job;

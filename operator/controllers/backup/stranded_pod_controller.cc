@@ -148,9 +148,10 @@ bool IsStrandedPod(kube::Reader& cached, const Json& pod) {
   return node.ok() && HasFailed(*node);
 }
 
-Result<std::string> DescribeStrandedPod(const Context& context, const Json& pod) {
-  const std::string obstacle = TRY(DecideFate(context, pod)).obstacle;
-  return DescribeFailedNode(pod) + (obstacle.empty() ? "" : ", and the pod " + obstacle);
+std::string DescribeStrandedPod(const Context& context, const Json& pod) {
+  const Result<Fate> fate = DecideFate(context, pod);
+  if (!fate.ok() || fate->obstacle.empty()) return DescribeFailedNode(pod);
+  return DescribeFailedNode(pod) + ", and the pod " + fate->obstacle;
 }
 
 bool IsStuckOnNode(kube::Reader& cached, const Json& pod, api::Time now) {

@@ -23,8 +23,8 @@ namespace quorate::op::controllers::backup {
 // Whether the pod is one of this controller's, and its node is not ready.
 bool IsStrandedPod(kube::Reader& cached, const kube::Json& pod);
 
-// "node NODE of pod POD has failed", and the remedy if the pod cannot move.
-Result<std::string> DescribeStrandedPod(const Context& context, const kube::Json& pod);
+// "node NODE of pod POD has failed", and the remedy if the pod is known to be unable to move.
+std::string DescribeStrandedPod(const Context& context, const kube::Json& pod);
 
 // Whether the pod has been on a silent node, or should have terminated, for a minute.
 bool IsStuckOnNode(kube::Reader& cached, const kube::Json& pod, api::Time now);

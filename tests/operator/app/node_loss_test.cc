@@ -247,6 +247,16 @@ TEST_F(NodeLossTest, ABackupThatCannotMoveIsReportedWithItsRemedy) {
                                               HasSubstr("kubectl delete node " + node)));
 }
 
+TEST_F(NodeLossTest, ABackupNamesItsFailedNodeWhileItsPvcCannotBeRead) {
+  const std::string node = NodeOf(StartEndlessBackup());
+  scene_.api.Inject(
+      {.method = "GET", .target_part = "persistentvolumeclaims/backups", .times = 1'000'000});
+  scene_.nodes.StopNode(node);
+  scene_.Pass(180);
+  EXPECT_THAT(kube::Text(scene_.Get(resources::kEtcdBackups, "b"), "/status/message"),
+              HasSubstr("node " + node + " of pod"));
+}
+
 TEST_F(NodeLossTest, ABackupWhosePodFindsNoNodeIsReportedButASlowOneIsNot) {
   const auto cordon = [&](bool cordoned) {
     for (const Json& node : scene_.api.All(resources::kNodes, ""))

@@ -77,6 +77,19 @@ TEST_F(CredentialsTest, AnOutageIsNotReportedAsAProblemOfAuthentication) {
   EXPECT_THAT(Events(), Not(HasSubstr("AuthenticationNotSet")));
 }
 
+TEST_F(CredentialsTest, AnOutageWhileAuthenticationIsDisabledIsNotReported) {
+  SetAuthentication(true);
+  Pass();
+  etcd_.LoseAnswers(1000, /*after=*/false);
+  SetAuthentication(false);
+  Pass();
+  ASSERT_TRUE(IsAuthEnabled());
+  EXPECT_THAT(Events(), Not(HasSubstr("AuthenticationNotSet")));
+  etcd_.LoseAnswers(0, /*after=*/false);
+  Soon();
+  EXPECT_FALSE(IsAuthEnabled());
+}
+
 TEST_F(CredentialsTest, ARestoredUserKeepsItsPassword) {
   SetAuthentication(true);
   PutUser("app");
