@@ -57,7 +57,7 @@ std::string ExitText(const Exit& exit) {
   if (exit.out_of_memory) {
     return "it was killed because it ran out of memory; raise resources.limits.memory";
   }
-  if (exit.with_node) return "it stopped with its node, and has not started again yet";
+  if (exit.with_node) return "it stopped with its node, and has not responded since";
   std::string text(MeaningOf(exit.code));
   text += " (exit code " + std::to_string(exit.code);
   return text + (exit.message.empty() ? ")" : ": " + exit.message + ")");
@@ -89,13 +89,19 @@ std::optional<Time> WithoutNodeSince(const MemberView& member) {
 }
 
 // The restart count includes the node's reboots. So only failing for the whole grace period on a
-// node that is up shows a crash loop.
+// node that is up shows a crash loop. A node that is not ready may still be starting, and gets as
+// long as one that is silent.
 std::optional<Time> CrashLoopDue(const View& view, const MemberView& member) {
   const PodFacts* pod = member.pod();
   if (!member.unhealthy_since || pod == nullptr || !pod->last_exit) return std::nullopt;
-  if (pod->last_exit->with_node || pod->node_silent_since || pod->node_unready) return std::nullopt;
+  if (pod->last_exit->with_node || pod->node_silent_since) return std::nullopt;
+  api::Duration patience = view.spec().repair.grace_period;
+  if (pod->node_unready) {
+    if (view.spec().repair.node_loss_after <= api::Duration(0)) return std::nullopt;
+    patience = std::max(patience, view.spec().repair.node_loss_after);
+  }
   return std::max(*member.unhealthy_since, pod->node_ready_since.value_or(Time())) +
-         std::chrono::ceil<std::chrono::seconds>(view.spec().repair.grace_period);
+         std::chrono::ceil<std::chrono::seconds>(patience);
 }
 
 // A learner that was stopped during its first start can leave data on which it never starts again.
@@ -317,7 +323,8 @@ std::string Symptom(const MemberView& member) {
     return "its pod is ready, but the operator cannot connect to its port " +
            std::to_string(api::kClientPort);
   if (member.slot->unfit) return "it is unfit: " + UnfitExplanation(*member.slot->unfit);
-  if (member.server() == nullptr && pod->last_exit && !pod->ready) {
+  if (member.server() == nullptr && pod->last_exit && !pod->ready &&
+      (!pod->last_exit->with_node || pod->problem.empty())) {
     return ExitText(*pod->last_exit);
   }
   if (!pod->problem.empty()) return pod->problem;

@@ -105,7 +105,8 @@ bool HasFailed(const View& view, const MemberView& member) {
   if (has_crashed && pod.restarts >= kCrashes && view.now() >= node_ready + kNodeSettlesWithin)
     return true;
   if (!pod.created) return false;
-  const auto age = view.now() - std::max(*pod.created, node_ready);
+  const auto age =
+      view.now() - std::max({*pod.created, node_ready, pod.ready_changed.value_or(Time())});
   if (pod.node.empty()) return age >= kScheduledWithin;
   if (!pod.problem.empty() && !pod.last_exit) return age >= kImagePulledWithin;
   return age >= kServesWithin + SnapshotTime(view);

@@ -121,6 +121,21 @@ TEST_F(NodeLossTest, ACrashLoopGetsItsGracePeriodAfterTheNodeHasReturned) {
       << scene_.Diagnostics();
 }
 
+TEST_F(NodeLossTest, ACrashLoopOnANodeThatStaysUnreadyIsRepairedAfterNodeLossAfter) {
+  const auto members = scene_.Ids();
+  const std::string member = members.begin()->first;
+  const std::string node = NodeOf(member);
+  RebootOften(node);
+  Reboot(node, 10);
+  scene_.api.Mutate(resources::kNodes, {"", node},
+                    [&](Json& object) { object["status"]["conditions"][0]["status"] = "False"; });
+  scene_.etcd.broken_version = "0.1.0";
+  scene_.Pass(840);
+  ASSERT_EQ(scene_.Ids(), members) << scene_.Diagnostics();
+  EXPECT_TRUE(scene_.Until([&] { return !scene_.Ids().contains(member); }, 120))
+      << scene_.Diagnostics();
+}
+
 TEST_F(NodeLossTest, ALongRebootUnderTheFirstUpdatedMemberRollsNothingBack) {
   std::map<std::string, std::string> pods;
   for (const auto& [member, id] : scene_.Ids())
@@ -417,6 +432,28 @@ TEST_F(ForbiddenNodesTest, RebootsAreNotCountedAsCrashes) {
   EXPECT_EQ(kube::Number(scene_.Get(resources::kPods, member),
                          "/status/containerStatuses/0/restartCount"),
             7);
+}
+
+TEST_F(ForbiddenNodesTest, AShortRebootUnderACanaryThatHasServedForLongRollsNothingBack) {
+  const auto updated = [&] {
+    std::vector<std::string> names;
+    for (const auto& [member, id] : scene_.Ids()) {
+      const Json pod = scene_.Get(resources::kPods, member);
+      if (kube::Text(pod, "/spec/containers/0/resources/requests/cpu") == "123m")
+        names.push_back(member);
+    }
+    return names;
+  };
+  scene_.ChangeSpec([](Json& spec) {
+    spec["update"]["canary"] = "2h";
+    spec["resources"]["requests"]["cpu"] = "123m";
+  });
+  scene_.Pass(1200);
+  const std::vector<std::string> canary = updated();
+  ASSERT_EQ(canary.size(), 1U) << scene_.Diagnostics();
+  Reboot(NodeOf(canary.front()), 60);
+  scene_.Pass(120);
+  EXPECT_EQ(updated(), canary) << scene_.Diagnostics();
 }
 
 TEST_F(ForbiddenNodesTest, OnlyTheUserReplacesTheMemberOfAFailedNode) {
