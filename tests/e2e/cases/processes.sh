@@ -161,8 +161,9 @@ kn delete pod app crashing hanging foreign --timeout=2m >/dev/null  # app ignore
 
 tell "--- the mission"
 user tests/e2e/run.sh setup
-user tests/e2e/run.sh mission
-user tests/e2e/run.sh getting_started
+for file in cases/mission.sh cases/getting_started.sh; do  # with their paths, they are inputs of this test in the gate
+  user tests/e2e/run.sh "$(basename "$file" .sh)"
+done
 refuses "a test that needs containers" '^skipped: ' user tests/e2e/run.sh image
 
 tell "--- up and down after the stand-in was killed"
