@@ -18,7 +18,7 @@ import (
 const (
 	metricsPort       = "2381"
 	memberReadTimeout = 3 * time.Second
-	statusDelayMax    = time.Minute
+	statusDelayMax    = 10 * time.Second
 	serverContainer   = "server"
 	restoreContainer  = "restore"
 )

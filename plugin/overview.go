@@ -60,6 +60,8 @@ var finalCommand = regexp.MustCompile(`kubectl( [^ ,;]+)+$`)
 var urgentWarnings = []string{"OtherDataExists", "EarlierClusterFound", "CertificatesNeedAttention", "BackupKeyMissing",
 	"DrainHeld", "NetworkPolicyMissing"}
 
+const nothingToDo = "nothing to do"
+
 func nextCommand(c *cluster, pending []approval) string {
 	for _, one := range pending {
 		if one.isWaiting() && (one.resource != clusters || !c.offersEarlyUndo()) {
@@ -89,5 +91,5 @@ func nextCommand(c *cluster, pending []approval) string {
 	if !state.isTrue("Ready") && state.find("Ready") != nil {
 		return "see Status"
 	}
-	return "nothing to do"
+	return nothingToDo
 }

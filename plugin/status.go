@@ -90,13 +90,14 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 	}
 	var out strings.Builder
 	// A user who may read only the cluster still gets its status.
-	if reason := whyStatusIsOutdated(ctx, c, found); reason != "" {
-		fmt.Fprintln(&out, reason+"\n")
+	outdated := whyStatusIsOutdated(ctx, c, found)
+	if outdated != "" {
+		fmt.Fprintln(&out, outdated+"\n")
 	}
 	pending, _ := findApprovals(ctx, c, name)
 	allSchedules, _ := list[schedule](ctx, c, schedules, "")
 	allRestores, _ := list[restore](ctx, c, restores, "")
-	writeSummary(&out, found, pending, allSchedules, allRestores, c.clock.now())
+	writeSummary(&out, found, outdated != "", pending, allSchedules, allRestores, c.clock.now())
 	if len(found.Status.Choices) > 0 {
 		fmt.Fprintln(&out)
 		writeChoices(&out, found.Status.Choices)
@@ -128,7 +129,8 @@ func describeVersion(c *cluster) string {
 var routineConditions = []string{
 	"Ready", "Available", "Progressing", "Reconciling", "Degraded", "QuorumLost", "Stalled", "BackupHealthy"}
 
-func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []schedule, allRestores []restore, now time.Time) {
+func writeSummary(out io.Writer, c *cluster, isOutdated bool, pending []approval, allSchedules []schedule, allRestores []restore,
+	now time.Time) {
 	status := c.Status
 	lines := newTable(out)
 	line := func(label, text string) {
@@ -140,9 +142,16 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []
 	if status.ObservedGeneration != c.Metadata.Generation {
 		line("Note", "the operator has not seen the current spec yet")
 	}
-	line("Serving", describeService(c))
+	serving, next := describeService(c), nextCommand(c, pending)
+	if isOutdated && c.Status.Conditions.isTrue("Available") {
+		serving = "unknown; this status is out of date"
+	}
+	if isOutdated && next == nothingToDo {
+		next = "see the first line"
+	}
+	line("Serving", serving)
 	line("Backed up", describeBackedUp(c, now))
-	line("Next", nextCommand(c, pending))
+	line("Next", next)
 	line("Status", clusterState(c))
 	line("Writes", describeWrites(c))
 	line("Move", describeMove(c))

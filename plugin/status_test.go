@@ -44,6 +44,9 @@ func TestStatusSaysWhenNoOperatorHasNoticedAPod(t *testing.T) {
 	api.statusLacks(outdated)
 	setPod("False", time.Hour)
 	api.run("status c", 0, outdated, "c-a", "operator is running")
+	api.set("etcdclusters/c", `status: {members: [{name: c-a, ready: true}], conditions: [{type: Available, status: "True"}]}`)
+	setPod("False", 20*time.Second)
+	api.run("status c", 0, "unknown; this status is out of date", "see the first line")
 	api.clockAhead = -time.Hour
 	api.statusLacks(outdated)
 	api.clockAhead = time.Hour
