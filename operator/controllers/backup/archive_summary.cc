@@ -172,8 +172,24 @@ bool FailsOnNewTimeline(const Json& report, const api::EtcdCluster& cluster, api
          available->last_transition < since;
 }
 
+bool HadTimeToStart(const Json& pod, api::Time now) {
+  const auto created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
+  return created && now - *created > kArchiveLagMax;
+}
+
+// Whether the archive has just been added to the spec. A problem that was reported stays reported.
+bool IsBeingEnabled(const api::EtcdCluster& cluster, const Json* pod, api::Time now) {
+  const api::Condition* healthy = status::FindCondition(cluster.status.conditions, "BackupHealthy");
+  if (cluster.status.backup.latest_recoverable_time ||
+      (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse))
+    return false;
+  if (pod == nullptr) return cluster.status.observed_generation != cluster.meta.generation;
+  return !HadTimeToStart(*pod, now);
+}
+
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.
-std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
+std::string WhySilent(const api::EtcdCluster& cluster, const Json* pod, api::Time now) {
+  if (IsBeingEnabled(cluster, pod, now)) return {};
   const auto& latest = cluster.status.backup.latest_recoverable_time;
   const auto since = std::max(latest ? latest : cluster.meta.created, model::BranchTimeOf(cluster));
   if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
@@ -185,11 +201,6 @@ std::string DescribeUnreached(const Json& pod) {
   return "pod " + kube::Name(pod) + " is running, but the operator cannot connect to its port " +
          std::to_string(api::kMetricsPort) +
          ", so the recovery window is not known; check NetworkPolicies and the service mesh";
-}
-
-bool HadTimeToStart(const Json& pod, api::Time now) {
-  const auto created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
-  return created && now - *created > kArchiveLagMax;
 }
 
 }  // namespace
@@ -221,7 +232,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.revision = before.archived_revision;
     if (cluster.spec.archive->copy_store_ref) summary.copied = before.latest_copied_time;
     const bool is_unreached = pod != nullptr && UnreachedSince(*pod, now);
-    summary.problem = is_unreached ? DescribeUnreached(*pod) : WhySilent(cluster, now);
+    summary.problem = is_unreached ? DescribeUnreached(*pod) : WhySilent(cluster, pod, now);
     summary.overdue = pod != nullptr && HadTimeToStart(*pod, now);
     return summary;
   }

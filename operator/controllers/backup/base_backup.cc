@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <ranges>
 #include <string>
 #include <tuple>
 
@@ -37,6 +38,7 @@ constexpr std::chrono::seconds kArchiverNoticesWithin{30};
 constexpr std::chrono::minutes kAccountsPause{15};
 // If the archive fails after a base backup too, more of them are unlikely to help.
 constexpr std::chrono::hours kArchiveProblemPause{24};
+constexpr std::chrono::hours kRenewalAgeMin{24};  // with a short keepFor
 
 using backup_plan::IsRestorable;
 
@@ -141,6 +143,20 @@ bool HaveAccountsChanged(const BaseBackupInput& input, const EtcdBackup& newest)
   return !IsForAccounts(newest) || newest.status.completion_time <= input.now - kAccountsPause;
 }
 
+// The archive keeps every change since the newest backup before the window. If no schedule keeps a
+// backup for as long as the window, that stays a base backup until another one follows it.
+bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  if (!input.cluster.spec.archive) return false;
+  const api::Duration keep_for = input.cluster.spec.archive->keep_for;
+  for (const EtcdBackup& backup : current | std::views::filter(IsRestorable)) {
+    const auto age = input.now - *backup.status.completion_time;
+    if (age >= keep_for)
+      return model::IsBaseBackup(backup) && age >= 2 * keep_for && age >= kRenewalAgeMin;
+    if (model::IsBaseBackup(backup) && !IsForAccounts(backup)) return false;
+  }
+  return false;
+}
+
 bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
   int recent = 0;
   for (const EtcdBackup& backup : current) {
@@ -229,9 +245,11 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   const auto newest = std::ranges::find_if(current, MayBeRestored);
   if (newest == current.end()) return decision;
   const bool is_outdated = HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
-  if (!is_outdated && !HaveAccountsChanged(input, *newest)) return decision;
+  decision.is_renewal = !is_outdated && HoldsExpiredChanges(input, current);
+  const bool is_for_accounts = !is_outdated && !decision.is_renewal;
+  if (is_for_accounts && !HaveAccountsChanged(input, *newest)) return decision;
   EtcdBackup& backup = decision.create.emplace(MakeBaseBackup(input, *store, backups));
-  if (!is_outdated) backup.meta.annotations[kAnnotationForAccounts] = "true";
+  if (is_for_accounts) backup.meta.annotations[kAnnotationForAccounts] = "true";
   decision.can_wait = true;
   return decision;
 }

@@ -7,7 +7,8 @@
 // the data. A cluster that has none of these gets none.
 //
 // It also takes one when the newest backup is outdated: the store's location or key has changed,
-// the accounts have, or a test restore could not replay the archive.
+// the accounts have, or a test restore could not replay the archive. And it renews a base backup
+// that is twice as old as spec.archive.keepFor, so that the changes after it can expire.
 //
 // A base backup is deleted once a newer backup covers all of spec.archive.keepFor, or once there
 // are five newer base backups. A backup that a restore needs is never deleted.
@@ -38,6 +39,7 @@ struct BaseBackupDecision {
   std::optional<api::EtcdBackup> create;
   std::vector<api::EtcdBackup> expired;  // to be deleted, unless an unfinished restore needs them
   bool can_wait = false;  // `create` replaces an outdated backup, perhaps for many clusters at once
+  bool is_renewal = false;  // `create` only lets old changes of the archive expire
 };
 
 BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input);

@@ -96,7 +96,7 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   const BaseBackupDecision decision = DecideBaseBackups(input);
   const bool may_start = !decision.can_wait || TRY(HasRoomForBaseBackup(context_.cached, ref.ns));
   std::string refusal;
-  if (decision.create && may_start) refusal = TRY(Create(*object, *decision.create));
+  if (decision.create && may_start) refusal = TRY(Create(*object, decision));
   if (cluster->spec.archive) archives_.SetBaseBackupBlocker(ref, refusal);
   TRY(Delete(decision.expired));
   return Requeue{kBaseBackupPollInterval};
@@ -123,7 +123,8 @@ Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
 }
 
 Result<std::string> BaseBackupController::Create(const Json& cluster,
-                                                 const api::EtcdBackup& backup) {
+                                                 const BaseBackupDecision& decision) {
+  const api::EtcdBackup& backup = *decision.create;
   const auto created = context_.live.Create(resources::kEtcdBackups, api::ToJson(backup));
   if (!created.ok()) {
     const kube::Reason reason = kube::ReasonOf(created.error());
@@ -135,10 +136,12 @@ Result<std::string> BaseBackupController::Create(const Json& cluster,
                            refusal);
     return refusal;
   }
+  const std::string why = decision.is_renewal
+                              ? "the archive has changes that are older than spec.archive.keepFor"
+                              : "EtcdBackupStore " + backup.spec.store_ref.name +
+                                    " has no backup from which the current data can be restored";
   context_.events.Record(cluster, runtime::EventType::kNormal, "BaseBackup", "Backup",
-                         "created EtcdBackup " + backup.meta.name + ", because EtcdBackupStore " +
-                             backup.spec.store_ref.name +
-                             " has no backup from which the current data can be restored");
+                         "created EtcdBackup " + backup.meta.name + ", because " + why);
   return std::string();
 }
 

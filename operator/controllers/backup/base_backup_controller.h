@@ -25,7 +25,7 @@ class BaseBackupController : public runtime::Reconciler {
   // The value for input.archive_lacked_base.
   Result<std::optional<api::Time>> ReadArchiverReport(const BaseBackupInput& input);
   // Returns why the API server has refused the backup; "": it has not.
-  Result<std::string> Create(const kube::Json& cluster, const api::EtcdBackup& backup);
+  Result<std::string> Create(const kube::Json& cluster, const BaseBackupDecision& decision);
   Status Delete(const std::vector<api::EtcdBackup>& expired);
 
   const Context context_;

@@ -71,6 +71,54 @@ TEST_F(BaseBackupTest, ANewTimelineGetsOneBackupInTheStoresOfItsArchive) {
   EXPECT_FALSE(Reconcile());
 }
 
+class RenewalTest : public BaseBackupTest {
+ protected:
+  // Runs a daily schedule for a year. Returns the most days of changes that the archive had to
+  // keep.
+  int RunYear(std::chrono::days keep_for, int daily) {
+    input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+    input_.cluster.spec.archive->keep_for = keep_for;
+    Branch();
+    const api::Time start = input_.now;
+    std::chrono::days longest{};
+    for (int day = 0; day < 365; ++day) {
+      if (Reconcile()) {
+        End(api::BackupPhase::kCompleted);
+        ++taken_;
+      }
+      Pass(60);
+      BackUpByHand("day-" + std::to_string(day));
+      std::erase_if(input_.backups, [&](const api::EtcdBackup& backup) {
+        return backup.meta.name == "day-" + std::to_string(day - daily);
+      });
+      Pass(23 * 60);
+      std::optional<api::Time> needed_since;
+      for (const api::EtcdBackup& backup : input_.backups) {
+        if (backup.status.completion_time <= input_.now - keep_for)
+          needed_since = std::max(needed_since, backup.status.completion_time);
+      }
+      EXPECT_TRUE(needed_since || input_.now - start < keep_for) << "the window is short: " << day;
+      const auto kept = input_.now - needed_since.value_or(start);
+      longest = std::max(longest, std::chrono::floor<std::chrono::days>(kept));
+    }
+    return static_cast<int>(longest.count());
+  }
+
+  int taken_ = 0;
+};
+
+TEST_F(RenewalTest, OldChangesExpireAlthoughTheScheduleKeepsNoBackupForTheWholeWindow) {
+  EXPECT_LE(RunYear(std::chrono::days(30), /*daily=*/14), 90);
+  EXPECT_EQ(taken_, 7);
+  EXPECT_LE(Bases(), 2);
+}
+
+TEST_F(RenewalTest, AScheduleThatCoversTheWindowNeedsNone) {
+  EXPECT_LE(RunYear(std::chrono::days(30), /*daily=*/35), 31);
+  EXPECT_EQ(taken_, 1);
+  EXPECT_EQ(Bases(), 0);
+}
+
 TEST_F(BaseBackupTest, WithoutAnArchiveOnlyAClusterThatHasBackupsGetsOne) {
   Branch();
   EXPECT_FALSE(Reconcile());
