@@ -184,7 +184,7 @@ bool IsBeingEnabled(const api::EtcdCluster& cluster, const Json* pod, api::Time 
       (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse))
     return false;
   if (pod == nullptr) return cluster.status.observed_generation != cluster.meta.generation;
-  return !HadTimeToStart(*pod, now);
+  return !HadTimeToStart(*pod, now) && kube::Text(*pod, "/status/phase") != "Failed";
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
-#include <ranges>
 #include <string>
 #include <tuple>
 
@@ -38,7 +37,8 @@ constexpr std::chrono::seconds kArchiverNoticesWithin{30};
 constexpr std::chrono::minutes kAccountsPause{15};
 // If the archive fails after a base backup too, more of them are unlikely to help.
 constexpr std::chrono::hours kArchiveProblemPause{24};
-constexpr std::chrono::hours kRenewalAgeMin{24};  // with a short keepFor
+constexpr std::chrono::days kRenewalAgeMin{
+    8};  // so a short keepFor and a weekly schedule need none
 
 using backup_plan::IsRestorable;
 
@@ -144,17 +144,22 @@ bool HaveAccountsChanged(const BaseBackupInput& input, const EtcdBackup& newest)
 }
 
 // The archive keeps every change since the newest backup before the window. If no schedule keeps a
-// backup for as long as the window, that stays a base backup until another one follows it.
+// backup for as long as the window, only a new base backup can take over from that one.
 bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
   if (!input.cluster.spec.archive) return false;
   const api::Duration keep_for = input.cluster.spec.archive->keep_for;
-  for (const EtcdBackup& backup : current | std::views::filter(IsRestorable)) {
-    const auto age = input.now - *backup.status.completion_time;
-    if (age >= keep_for)
-      return model::IsBaseBackup(backup) && age >= 2 * keep_for && age >= kRenewalAgeMin;
-    if (model::IsBaseBackup(backup) && !IsForAccounts(backup)) return false;
+  for (const EtcdBackup& backup : current) {
+    const auto age = input.now - backup.status.completion_time.value_or(input.now);
+    if (IsRestorable(backup) && age >= keep_for)
+      return age >= 2 * keep_for && age >= kRenewalAgeMin;
+    const bool is_successor = model::IsBaseBackup(backup) && !IsForAccounts(backup);
+    if (is_successor && (IsRestorable(backup) || age < kArchiveProblemPause)) return false;
   }
   return false;
+}
+
+bool IsCopied(const EtcdBackup& backup) {
+  return backup.status.copy && backup.status.copy->phase == BackupPhase::kCompleted;
 }
 
 bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
@@ -208,17 +213,21 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
              (IsForAccounts(*at) || !IsForAccounts(newer));
     };
     const auto covers_window = [&](const EtcdBackup& newer) {
-      // The newest verified backup stays until its successor is verified too.
-      return IsRestorable(newer) &&
-             (!model::IsBaseBackup(newer) || backup_plan::PassedTestRestore(newer) ||
-              !backup_plan::PassedTestRestore(*at)) &&
+      // The newest verified or copied backup stays until its successor is verified or copied too.
+      const bool is_as_good =
+          (backup_plan::PassedTestRestore(newer) || !backup_plan::PassedTestRestore(*at)) &&
+          (IsCopied(newer) || !IsCopied(*at) || !newer.spec.copy_store_ref);
+      return IsRestorable(newer) && (!model::IsBaseBackup(newer) || is_as_good) &&
              newer.spec.store_ref == at->spec.store_ref &&
              *newer.status.completion_time <= window_start;
     };
     const auto begin = newest_first.begin();
+    const bool starts_window = archive && at->spec.store_ref == archive->store_ref &&
+                               *at->status.completion_time <= window_start;
+    const bool is_displaced =
+        !starts_window && std::count_if(begin, at, is_good_base) >= kBaseBackupsMax;
     const bool superseded = MayBeRestored(*at)
-                                ? std::count_if(begin, at, is_good_base) >= kBaseBackupsMax ||
-                                      std::any_of(begin, at, covers_window)
+                                ? is_displaced || std::any_of(begin, at, covers_window)
                                 : std::any_of(begin, at, model::IsBaseBackup);
     if (superseded) expired.push_back(*at);
   }

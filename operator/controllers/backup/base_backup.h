@@ -7,11 +7,13 @@
 // the data. A cluster that has none of these gets none.
 //
 // It also takes one when the newest backup is outdated: the store's location or key has changed,
-// the accounts have, or a test restore could not replay the archive. And it renews a base backup
-// that is twice as old as spec.archive.keepFor, so that the changes after it can expire.
+// the accounts have, or a test restore could not replay the archive. And it takes one when the
+// newest backup before the window is twice as old as spec.archive.keepFor, so that old changes can
+// expire.
 //
 // A base backup is deleted once a newer backup covers all of spec.archive.keepFor, or once there
-// are five newer base backups. A backup that a restore needs is never deleted.
+// are five newer base backups and the window does not start with it. A backup that a restore needs
+// is never deleted.
 //
 // Thread: pure.
 #pragma once

@@ -456,6 +456,11 @@ TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {
   EXPECT_NE(Summary({}).problem, "") << "it has no pod";
   Reconcile();
   EXPECT_EQ(Summary({}).problem, "") << "its first pod is starting";
+  api_.Mutate(resources::kPods, {"default", "a-archive"},
+              [](Json& pod) { pod["status"]["phase"] = "Failed"; });
+  EXPECT_NE(Summary({}).problem, "") << "that pod has failed";
+  api_.Mutate(resources::kPods, {"default", "a-archive"},
+              [](Json& pod) { pod["status"]["phase"] = "Pending"; });
   clock_.Advance(minutes(6));
   EXPECT_TRUE(Summary({}).problem.starts_with("the archiver has not been running since "));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},

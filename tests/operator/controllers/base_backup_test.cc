@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operator/api/names.h"
+#include "operator/controllers/backup/backup_record.h"
 #include "operator/controllers/backup/job_pod.h"
 #include "operator/model/account_record.h"
 #include "operator/model/timeline.h"
@@ -73,12 +74,20 @@ TEST_F(BaseBackupTest, ANewTimelineGetsOneBackupInTheStoresOfItsArchive) {
 
 class RenewalTest : public BaseBackupTest {
  protected:
+  RenewalTest() {
+    input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+    input_.cluster.spec.archive->keep_for = std::chrono::days(30);
+    Branch();
+  }
+  void PassDays(int days) { Pass(days * 24 * 60); }
+  void TakeBase(api::BackupPhase phase = api::BackupPhase::kCompleted) {
+    ASSERT_TRUE(Reconcile());
+    End(phase);
+  }
   // Runs a daily schedule for a year. Returns the most days of changes that the archive had to
   // keep.
-  int RunYear(std::chrono::days keep_for, int daily) {
-    input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
-    input_.cluster.spec.archive->keep_for = keep_for;
-    Branch();
+  int RunYear(int daily) {
+    const api::Duration keep_for = input_.cluster.spec.archive->keep_for;
     const api::Time start = input_.now;
     std::chrono::days longest{};
     for (int day = 0; day < 365; ++day) {
@@ -108,15 +117,64 @@ class RenewalTest : public BaseBackupTest {
 };
 
 TEST_F(RenewalTest, OldChangesExpireAlthoughTheScheduleKeepsNoBackupForTheWholeWindow) {
-  EXPECT_LE(RunYear(std::chrono::days(30), /*daily=*/14), 90);
+  EXPECT_LE(RunYear(/*daily=*/14), 90);
   EXPECT_EQ(taken_, 7);
   EXPECT_LE(Bases(), 2);
 }
 
 TEST_F(RenewalTest, AScheduleThatCoversTheWindowNeedsNone) {
-  EXPECT_LE(RunYear(std::chrono::days(30), /*daily=*/35), 31);
+  EXPECT_LE(RunYear(/*daily=*/35), 31);
   EXPECT_EQ(taken_, 1);
   EXPECT_EQ(Bases(), 0);
+}
+
+TEST_F(RenewalTest, OneManualBackupDoesNotKeepAllLaterChanges) {
+  BackUpByHand("once");
+  EXPECT_LE(RunYear(/*daily=*/14), 90);
+}
+
+TEST_F(RenewalTest, OneThatFailsIsRepeatedAfterADay) {
+  TakeBase();
+  PassDays(60);
+  TakeBase(api::BackupPhase::kFailed);
+  Pass(23 * 60);
+  EXPECT_FALSE(Reconcile());
+  Pass(60);
+  EXPECT_TRUE(Reconcile());
+}
+
+TEST_F(RenewalTest, NewerOnesDoNotDisplaceTheBackupThatTheWindowStartsWith) {
+  TakeBase();
+  input_.backups.back().meta.annotations[backup::kAnnotationForAccounts] = "true";
+  const api::EtcdBackup first = input_.backups.back();
+  PassDays(60);
+  for (int i = 0; i < 4; ++i) {
+    api::EtcdBackup& later = input_.backups.emplace_back(first);
+    later.meta.name += std::to_string(i);
+    End(api::BackupPhase::kCompleted);
+    Pass(60);
+  }
+  TakeBase();
+  Pass(60);
+  Reconcile();
+  EXPECT_EQ(input_.backups.front(), first);
+}
+
+TEST_F(RenewalTest, TheOldBackupStaysUntilItsSuccessorIsCopiedToo) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  const auto copy = [&] {
+    input_.backups.back().status.copy.emplace().phase = api::BackupPhase::kCompleted;
+  };
+  TakeBase();
+  copy();
+  PassDays(60);
+  TakeBase();
+  PassDays(31);
+  Reconcile();
+  EXPECT_EQ(Bases(), 2);
+  copy();
+  Reconcile();
+  EXPECT_EQ(Bases(), 1);
 }
 
 TEST_F(BaseBackupTest, WithoutAnArchiveOnlyAClusterThatHasBackupsGetsOne) {
