@@ -16,6 +16,6 @@ quorate_test(operator_archive SOURCES archive_test.cc data_source_test.cc fleet_
     operator_runtime operator_kube sim_kube sim io base operator_controllers_cluster operator_controllers_restore
   LINKS vendor::json LABELS unit)
 quorate_test(operator_restore_decisions SOURCES base_backup_test.cc restore_decision_test.cc restore_record_test.cc
-    test_restore_test.cc
+    new_archive_test.cc test_restore_test.cc
   USES operator_controllers operator_api base operator_controllers_restore
   LINKS vendor::json LABELS unit)

@@ -449,19 +449,9 @@ TEST_F(ArchivePodTest, ThePodStaysUntilTheLastMemberHasStopped) {
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {
   EXPECT_EQ(Summary({}).problem, "") << "the cluster is new";
   clock_.Advance(minutes(30));
-  EXPECT_EQ(Summary({}).problem, "") << "the archive has just been enabled";
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& object) {
     object["status"]["observedGeneration"] = object["metadata"]["generation"];
   });
-  EXPECT_NE(Summary({}).problem, "") << "it has no pod";
-  Reconcile();
-  EXPECT_EQ(Summary({}).problem, "") << "its first pod is starting";
-  api_.Mutate(resources::kPods, {"default", "a-archive"},
-              [](Json& pod) { pod["status"]["phase"] = "Failed"; });
-  EXPECT_NE(Summary({}).problem, "") << "that pod has failed";
-  api_.Mutate(resources::kPods, {"default", "a-archive"},
-              [](Json& pod) { pod["status"]["phase"] = "Pending"; });
-  clock_.Advance(minutes(6));
   EXPECT_TRUE(Summary({}).problem.starts_with("the archiver has not been running since "));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"]["replicas"] = 0; });
