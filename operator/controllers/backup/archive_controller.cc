@@ -61,14 +61,14 @@ std::string ArchiveSettingsOf(const Json& pod) {
 Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
   const auto object = context_.cached.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
-    reports_.ForgetBlocker(ref);
+    reports_.Forget(ref);
     return Requeue{};  // the pod of a deleted cluster is garbage collected
   }
   if (!object.ok()) return object.error();
   const auto cluster = ReadCluster(context_.cached, *object);
   if (!cluster.ok()) return Requeue{};  // ClusterController reports the error
   if (!cluster->spec.archive) {
-    reports_.ForgetBlocker(ref);
+    reports_.Forget(ref);
     // Most clusters have no archive, and this runs on each of their changes.
     return Delete(TRY(runner_.FindCached(cluster->meta, ArchivePodName(ref.name),
                                          std::string(api::kLabelArchive) + "=" + ref.name)));

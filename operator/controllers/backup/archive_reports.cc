@@ -1,5 +1,6 @@
 #include "operator/controllers/backup/archive_reports.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "backup/contract/contract.h"
@@ -57,6 +58,13 @@ void ArchiveReports::ApplyNewest(Json& pod) const {
   pod["metadata"]["annotations"][kAnnotationArchiveAsked] = kube::FormatTime(found->second.polled);
 }
 
+api::Time ArchiveReports::EnabledAt(const kube::ObjectRef& cluster, api::Time now) {
+  const MutexLock lock(mutex_);
+  api::Time& enabled = enabled_.try_emplace(kube::ToString(cluster), now).first->second;
+  enabled = std::min(enabled, now);  // the clock may have been set back
+  return enabled;
+}
+
 void ArchiveReports::SetBlocker(const kube::ObjectRef& cluster, std::string blocker) {
   const MutexLock lock(mutex_);
   blockers_[kube::ToString(cluster)] = std::move(blocker);
@@ -67,10 +75,11 @@ void ArchiveReports::SetBaseBackupBlocker(const kube::ObjectRef& cluster, std::s
   base_blockers_[kube::ToString(cluster)] = std::move(blocker);
 }
 
-void ArchiveReports::ForgetBlocker(const kube::ObjectRef& cluster) {
+void ArchiveReports::Forget(const kube::ObjectRef& cluster) {
   const MutexLock lock(mutex_);
   blockers_.erase(kube::ToString(cluster));
   base_blockers_.erase(kube::ToString(cluster));
+  enabled_.erase(kube::ToString(cluster));
 }
 
 std::string ArchiveReports::BlockerOf(const api::EtcdCluster& cluster) const {

@@ -35,12 +35,15 @@ class ArchiveReports {
   // end in `summary`, and puts it back once the pod is gone and only the status is left.
   void KeepWindow(const api::EtcdCluster& cluster, Time now, ArchiveSummary& summary);
 
+  // When this operator first saw spec.archive of the cluster: `now`, on the first call.
+  api::Time EnabledAt(const kube::ObjectRef& cluster, api::Time now);
+
   // Records why the pod that spec.archive describes cannot be created; "" if nothing prevents it.
   void SetBlocker(const kube::ObjectRef& cluster, std::string blocker);
   // The same for the EtcdBackup that the archive needs as its base.
   void SetBaseBackupBlocker(const kube::ObjectRef& cluster, std::string blocker);
   // For a cluster that is deleted or has no archive.
-  void ForgetBlocker(const kube::ObjectRef& cluster);
+  void Forget(const kube::ObjectRef& cluster);
   // If nothing was recorded since the operator started, returns what the cluster's status says.
   std::string BlockerOf(const api::EtcdCluster& cluster) const;
 
@@ -62,6 +65,7 @@ class ArchiveReports {
   std::map<std::string, Report> reports_ QUORATE_GUARDED_BY(mutex_);
   std::map<std::string, std::string> blockers_ QUORATE_GUARDED_BY(mutex_);  // by cluster
   std::map<std::string, std::string> base_blockers_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, api::Time> enabled_ QUORATE_GUARDED_BY(mutex_);
 };
 
 // Whether `text` differs from `before` in more than the progress of the archive.

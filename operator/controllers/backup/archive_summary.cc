@@ -177,21 +177,21 @@ bool HadTimeToStart(const Json& pod, api::Time now) {
   return created && now - *created > kArchiveLagMax;
 }
 
-// Whether the archive has just been added to the spec. A problem that was reported stays reported.
-bool IsBeingEnabled(const api::EtcdCluster& cluster, const Json* pod, api::Time now) {
+// Since when a report is missing. An archive that has never reported counts from `enabled`, unless
+// its pod has failed. A restart of the operator resets `enabled`, but must not clear a problem.
+std::optional<api::Time> SilentSince(const api::EtcdCluster& cluster, const Json* pod,
+                                     std::optional<api::Time> enabled) {
+  if (const auto& latest = cluster.status.backup.latest_recoverable_time) return latest;
   const api::Condition* healthy = status::FindCondition(cluster.status.conditions, "BackupHealthy");
-  if (cluster.status.backup.latest_recoverable_time ||
-      (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse))
-    return false;
-  if (pod == nullptr) return cluster.status.observed_generation != cluster.meta.generation;
-  return !HadTimeToStart(*pod, now) && kube::Text(*pod, "/status/phase") != "Failed";
+  const bool has_failed = (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse) ||
+                          (pod != nullptr && kube::Text(*pod, "/status/phase") == "Failed");
+  return has_failed ? cluster.meta.created : std::max(cluster.meta.created, enabled);
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.
-std::string WhySilent(const api::EtcdCluster& cluster, const Json* pod, api::Time now) {
-  if (IsBeingEnabled(cluster, pod, now)) return {};
-  const auto& latest = cluster.status.backup.latest_recoverable_time;
-  const auto since = std::max(latest ? latest : cluster.meta.created, model::BranchTimeOf(cluster));
+std::string WhySilent(const api::EtcdCluster& cluster, const Json* pod, api::Time now,
+                      std::optional<api::Time> enabled) {
+  const auto since = std::max(SilentSince(cluster, pod, enabled), model::BranchTimeOf(cluster));
   if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
   return "the archiver has not been running since " + api::FormatTime(*since) +
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
@@ -219,7 +219,8 @@ std::optional<api::Time> UnreachedSince(const Json& pod, api::Time now) {
 }
 
 ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod,
-                                const std::vector<api::EtcdBackup>& backups, api::Time now) {
+                                const std::vector<api::EtcdBackup>& backups, api::Time now,
+                                std::optional<api::Time> enabled) {
   CHECK(cluster.spec.archive.has_value());
   ArchiveSummary summary;
   // Until a new pod has reported, the status keeps the values of the previous pod.
@@ -232,7 +233,8 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.revision = before.archived_revision;
     if (cluster.spec.archive->copy_store_ref) summary.copied = before.latest_copied_time;
     const bool is_unreached = pod != nullptr && UnreachedSince(*pod, now);
-    summary.problem = is_unreached ? DescribeUnreached(*pod) : WhySilent(cluster, pod, now);
+    summary.problem =
+        is_unreached ? DescribeUnreached(*pod) : WhySilent(cluster, pod, now, enabled);
     summary.overdue = pod != nullptr && HadTimeToStart(*pod, now);
     return summary;
   }

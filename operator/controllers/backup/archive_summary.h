@@ -36,9 +36,11 @@ struct ArchiveSummary {
   bool is_reported = false;  // by a pod; otherwise the window is that of the status
 };
 
-// `pod` is the archive pod, or null if there is none. REQUIRES: cluster.spec.archive is set.
+// `pod` is the archive pod, or null if there is none. `enabled` is ArchiveReports::EnabledAt().
+// REQUIRES: cluster.spec.archive is set.
 ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const kube::Json* pod,
-                                const std::vector<api::EtcdBackup>& backups, api::Time now);
+                                const std::vector<api::EtcdBackup>& backups, api::Time now,
+                                std::optional<api::Time> enabled = std::nullopt);
 
 // Limits status writes. The latest restore point advances constantly, so the value that was written
 // is kept for ten minutes, as long as it is still true and nothing else changes.

@@ -37,8 +37,8 @@ constexpr std::chrono::seconds kArchiverNoticesWithin{30};
 constexpr std::chrono::minutes kAccountsPause{15};
 // If the archive fails after a base backup too, more of them are unlikely to help.
 constexpr std::chrono::hours kArchiveProblemPause{24};
-constexpr std::chrono::days kRenewalAgeMin{
-    8};  // so a short keepFor and a weekly schedule need none
+// Longer than a week, so that a weekly schedule with a short keepFor needs no renewal.
+constexpr std::chrono::days kRenewalAgeMin{8};
 
 using backup_plan::IsRestorable;
 

@@ -423,8 +423,11 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
       if (found.ok()) pod.emplace(std::move(found).value());
       if (pod && options_.archives != nullptr) options_.archives->ApplyNewest(*pod);
     }
+    std::optional<api::Time> enabled;
+    if (options_.archives != nullptr)
+      enabled = options_.archives->EnabledAt({ns, cluster.meta.name}, context_.Now());
     backup::ArchiveSummary archive =
-        backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, context_.Now());
+        backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, context_.Now(), enabled);
     if (options_.archives != nullptr) {
       archive.blocker = options_.archives->BlockerOf(cluster);
       options_.archives->KeepWindow(cluster, context_.clock.WallNow(), archive);

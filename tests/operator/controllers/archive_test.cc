@@ -449,9 +449,6 @@ TEST_F(ArchivePodTest, ThePodStaysUntilTheLastMemberHasStopped) {
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {
   EXPECT_EQ(Summary({}).problem, "") << "the cluster is new";
   clock_.Advance(minutes(30));
-  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& object) {
-    object["status"]["observedGeneration"] = object["metadata"]["generation"];
-  });
   EXPECT_TRUE(Summary({}).problem.starts_with("the archiver has not been running since "));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"]["replicas"] = 0; });
