@@ -90,6 +90,14 @@ class NodeLossTest : public testing::Test {
     }
   }
 
+  void CrashOnUnreadyNode(const std::string& node) {
+    RebootOften(node);
+    Reboot(node, 10);
+    scene_.api.Mutate(resources::kNodes, {"", node},
+                      [&](Json& object) { object["status"]["conditions"][0]["status"] = "False"; });
+    scene_.etcd.broken_version = "0.1.0";
+  }
+
   Scene scene_;
   std::string backup_;
   std::string backup_node_;
@@ -124,16 +132,19 @@ TEST_F(NodeLossTest, ACrashLoopGetsItsGracePeriodAfterTheNodeHasReturned) {
 TEST_F(NodeLossTest, ACrashLoopOnANodeThatStaysUnreadyIsRepairedAfterNodeLossAfter) {
   const auto members = scene_.Ids();
   const std::string member = members.begin()->first;
-  const std::string node = NodeOf(member);
-  RebootOften(node);
-  Reboot(node, 10);
-  scene_.api.Mutate(resources::kNodes, {"", node},
-                    [&](Json& object) { object["status"]["conditions"][0]["status"] = "False"; });
-  scene_.etcd.broken_version = "0.1.0";
+  CrashOnUnreadyNode(NodeOf(member));
   scene_.Pass(840);
   ASSERT_EQ(scene_.Ids(), members) << scene_.Diagnostics();
   EXPECT_TRUE(scene_.Until([&] { return !scene_.Ids().contains(member); }, 120))
       << scene_.Diagnostics();
+}
+
+TEST_F(NodeLossTest, ACrashLoopOnAnUnreadyNodeIsLeftAloneIfNodeLossAfterIsZero) {
+  scene_.ChangeSpec([](Json& spec) { spec["repair"]["nodeLossAfter"] = "0s"; });
+  const auto members = scene_.Ids();
+  CrashOnUnreadyNode(NodeOf(members.begin()->first));
+  scene_.Pass(1200);
+  EXPECT_EQ(scene_.Ids(), members) << scene_.Diagnostics();
 }
 
 TEST_F(NodeLossTest, ALongRebootUnderTheFirstUpdatedMemberRollsNothingBack) {
