@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <tuple>
 
@@ -143,12 +144,27 @@ bool HaveAccountsChanged(const BaseBackupInput& input, const EtcdBackup& newest)
   return !IsForAccounts(newest) || newest.status.completion_time <= input.now - kAccountsPause;
 }
 
+bool IsCopied(const EtcdBackup& backup) {
+  return backup.status.copy && backup.status.copy->phase == BackupPhase::kCompleted;
+}
+
+// What a backup does for the copy of the archive. It replaces no backup that does more. A base
+// backup counts before it is copied, so that an outage of the second store causes no further ones.
+enum class CopyRank : std::uint8_t { kNone, kUncopiedBase, kCopied };
+
+CopyRank CopyRankOf(const EtcdBackup& backup, const api::EtcdCluster& cluster) {
+  const auto& archive = cluster.spec.archive;
+  if (!archive || !archive->copy_store_ref || backup.spec.copy_store_ref != archive->copy_store_ref)
+    return CopyRank::kNone;
+  if (IsCopied(backup)) return CopyRank::kCopied;
+  return model::IsBaseBackup(backup) ? CopyRank::kUncopiedBase : CopyRank::kNone;
+}
+
 // The archive keeps every change since the newest backup before the window. If no schedule keeps a
 // backup for as long as the window, only a new base backup can take over from that one.
-bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
-  if (!input.cluster.spec.archive) return false;
-  const api::Duration keep_for = input.cluster.spec.archive->keep_for;
-  for (const EtcdBackup& backup : current) {
+bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBackup>& in_store) {
+  const api::Duration keep_for = input.cluster.spec.archive.value().keep_for;
+  for (const EtcdBackup& backup : in_store) {
     const auto age = input.now - backup.status.completion_time.value_or(input.now);
     if (IsRestorable(backup) && age >= keep_for)
       return age >= 2 * keep_for && age >= kRenewalAgeMin;
@@ -158,8 +174,13 @@ bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBac
   return false;
 }
 
-bool IsCopied(const EtcdBackup& backup) {
-  return backup.status.copy && backup.status.copy->phase == BackupPhase::kCompleted;
+bool NeedsRenewal(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  if (!input.cluster.spec.archive) return false;
+  std::vector<EtcdBackup> copies = current;
+  std::erase_if(copies, [&](const EtcdBackup& backup) {
+    return CopyRankOf(backup, input.cluster) == CopyRank::kNone;
+  });
+  return HoldsExpiredChanges(input, current) || HoldsExpiredChanges(input, copies);
 }
 
 bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
@@ -208,8 +229,12 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
   for (auto at = newest_first.begin(); at != newest_first.end(); ++at) {
     if (!model::IsBaseBackup(*at) || !at->status.completion_time) continue;
     if (source && model::IsSource(*at, *source)) continue;
+    const auto can_replace = [&](const EtcdBackup& newer) {
+      return IsRestorable(newer) &&
+             CopyRankOf(newer, input.cluster) >= CopyRankOf(*at, input.cluster);
+    };
     const auto is_good_base = [&](const EtcdBackup& newer) {
-      return model::IsBaseBackup(newer) && IsRestorable(newer) &&
+      return model::IsBaseBackup(newer) && can_replace(newer) &&
              (IsForAccounts(*at) || !IsForAccounts(newer));
     };
     const auto covers_window = [&](const EtcdBackup& newer) {
@@ -217,7 +242,7 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
       const bool is_as_good =
           (backup_plan::PassedTestRestore(newer) || !backup_plan::PassedTestRestore(*at)) &&
           (IsCopied(newer) || !IsCopied(*at) || !newer.spec.copy_store_ref);
-      return IsRestorable(newer) && (!model::IsBaseBackup(newer) || is_as_good) &&
+      return can_replace(newer) && (!model::IsBaseBackup(newer) || is_as_good) &&
              newer.spec.store_ref == at->spec.store_ref &&
              *newer.status.completion_time <= window_start;
     };
@@ -254,7 +279,7 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   const auto newest = std::ranges::find_if(current, MayBeRestored);
   if (newest == current.end()) return decision;
   const bool is_outdated = HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
-  decision.is_renewal = !is_outdated && HoldsExpiredChanges(input, current);
+  decision.is_renewal = !is_outdated && NeedsRenewal(input, current);
   const bool is_for_accounts = !is_outdated && !decision.is_renewal;
   if (is_for_accounts && !HaveAccountsChanged(input, *newest)) return decision;
   EtcdBackup& backup = decision.create.emplace(MakeBaseBackup(input, *store, backups));

@@ -42,6 +42,11 @@ class BaseBackupTest : public testing::Test {
     backup.spec.store_ref.name = "s";
     End(api::BackupPhase::kCompleted);
   }
+  void CopyLast() {
+    api::EtcdBackup& backup = input_.backups.back();
+    if (backup.spec.copy_store_ref)
+      backup.status.copy.emplace().phase = api::BackupPhase::kCompleted;
+  }
   // One pass of the controller; whether it created a backup.
   bool Reconcile() {
     const backup::BaseBackupDecision decision = backup::DecideBaseBackups(input_);
@@ -84,8 +89,8 @@ class RenewalTest : public BaseBackupTest {
     ASSERT_TRUE(Reconcile());
     End(phase);
   }
-  // Runs a daily schedule for a year. Returns the most days of changes that the archive had to
-  // keep.
+  // Runs a daily schedule without copies for a year. Returns the most days of changes that the
+  // archive had to keep; in the second store, if it has one.
   int RunYear(int daily) {
     const api::Duration keep_for = input_.cluster.spec.archive->keep_for;
     const api::Time start = input_.now;
@@ -93,6 +98,7 @@ class RenewalTest : public BaseBackupTest {
     for (int day = 0; day < 365; ++day) {
       if (Reconcile()) {
         End(api::BackupPhase::kCompleted);
+        CopyLast();
         ++taken_;
       }
       Pass(60);
@@ -103,6 +109,7 @@ class RenewalTest : public BaseBackupTest {
       Pass(23 * 60);
       std::optional<api::Time> needed_since;
       for (const api::EtcdBackup& backup : input_.backups) {
+        if (backup.spec.copy_store_ref != input_.cluster.spec.archive->copy_store_ref) continue;
         if (backup.status.completion_time <= input_.now - keep_for)
           needed_since = std::max(needed_since, backup.status.completion_time);
       }
@@ -131,6 +138,49 @@ TEST_F(RenewalTest, AScheduleThatCoversTheWindowNeedsNone) {
 TEST_F(RenewalTest, OneManualBackupDoesNotKeepAllLaterChanges) {
   BackUpByHand("once");
   EXPECT_LE(RunYear(/*daily=*/14), 90);
+}
+
+TEST_F(RenewalTest, TheSecondStoreKeepsItsWindowAlthoughTheOtherBackupsAreNotCopied) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  EXPECT_LE(RunYear(/*daily=*/35), 90);
+  EXPECT_EQ(taken_, 7);
+  EXPECT_LE(Bases(), 2);
+}
+
+TEST_F(RenewalTest, AnOutageOfTheSecondStoreCausesFewBackupsAndCostsItNoBase) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  input_.cluster.spec.archive->keep_for = std::chrono::hours(1);
+  TakeBase();
+  CopyLast();
+  const api::EtcdBackup copied = input_.backups.back();
+  for (int hour = 0; hour < 20 * 24; ++hour) {
+    Pass(60);
+    std::erase_if(input_.backups, [&](const api::EtcdBackup& backup) {
+      return backup.meta.name == "hour-" + std::to_string(hour - 3);
+    });
+    BackUpByHand("hour-" + std::to_string(hour));
+    if (!Reconcile()) continue;
+    End(api::BackupPhase::kCompleted);
+    ++taken_;
+  }
+  EXPECT_EQ(taken_, 2);
+  EXPECT_EQ(Bases(), 2);
+  EXPECT_EQ(input_.backups.front(), copied);
+}
+
+TEST_F(RenewalTest, UncopiedOnesDoNotDisplaceTheOnlyCopiedOne) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  TakeBase();
+  CopyLast();
+  const api::EtcdBackup copied = input_.backups.back();
+  for (int restore = 0; restore < 8; ++restore) {
+    Branch();
+    TakeBase();
+  }
+  Pass(1);
+  Reconcile();
+  EXPECT_EQ(Bases(), 6);
+  EXPECT_EQ(input_.backups.front(), copied);
 }
 
 TEST_F(RenewalTest, OneThatFailsIsRepeatedAfterADay) {
@@ -162,17 +212,14 @@ TEST_F(RenewalTest, NewerOnesDoNotDisplaceTheBackupThatTheWindowStartsWith) {
 
 TEST_F(RenewalTest, TheOldBackupStaysUntilItsSuccessorIsCopiedToo) {
   input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
-  const auto copy = [&] {
-    input_.backups.back().status.copy.emplace().phase = api::BackupPhase::kCompleted;
-  };
   TakeBase();
-  copy();
+  CopyLast();
   PassDays(60);
   TakeBase();
   PassDays(31);
   Reconcile();
   EXPECT_EQ(Bases(), 2);
-  copy();
+  CopyLast();
   Reconcile();
   EXPECT_EQ(Bases(), 1);
 }
