@@ -177,21 +177,27 @@ bool HadTimeToStart(const Json& pod, api::Time now) {
   return created && now - *created > kArchiveLagMax;
 }
 
-// Since when a report is missing. An archive that has never reported counts from `enabled`, unless
-// its pod has failed. A restart of the operator resets `enabled`, but must not clear a problem.
-std::optional<api::Time> SilentSince(const api::EtcdCluster& cluster, const Json* pod,
-                                     std::optional<api::Time> enabled) {
-  if (const auto& latest = cluster.status.backup.latest_recoverable_time) return latest;
+// Whether an archiver without a report has had enough time to start. A pod that fails is
+// re-created, so its age is not enough. A restart of the operator resets `enabled`, so a problem
+// that is in the status stays.
+bool IsOverdue(const api::EtcdCluster& cluster, const Json* pod, api::Time now,
+               std::optional<api::Time> enabled) {
   const api::Condition* healthy = status::FindCondition(cluster.status.conditions, "BackupHealthy");
-  const bool has_failed = (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse) ||
-                          (pod != nullptr && kube::Text(*pod, "/status/phase") == "Failed");
-  return has_failed ? cluster.meta.created : std::max(cluster.meta.created, enabled);
+  if (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse &&
+      healthy->reason != kArchiveBlocked)
+    return true;
+  if (pod == nullptr) return false;
+  if (HadTimeToStart(*pod, now)) return true;
+  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
+  const api::Time since = now - kArchiveLagMax;
+  return enabled && *enabled < since && available != nullptr &&
+         available->status == api::ConditionStatus::kTrue && available->last_transition < since;
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.
-std::string WhySilent(const api::EtcdCluster& cluster, const Json* pod, api::Time now,
-                      std::optional<api::Time> enabled) {
-  const auto since = std::max(SilentSince(cluster, pod, enabled), model::BranchTimeOf(cluster));
+std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
+  const auto& latest = cluster.status.backup.latest_recoverable_time;
+  const auto since = std::max(latest ? latest : cluster.meta.created, model::BranchTimeOf(cluster));
   if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
   return "the archiver has not been running since " + api::FormatTime(*since) +
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
@@ -232,10 +238,14 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.latest = before.latest_recoverable_time;
     summary.revision = before.archived_revision;
     if (cluster.spec.archive->copy_store_ref) summary.copied = before.latest_copied_time;
-    const bool is_unreached = pod != nullptr && UnreachedSince(*pod, now);
-    summary.problem =
-        is_unreached ? DescribeUnreached(*pod) : WhySilent(cluster, pod, now, enabled);
-    summary.overdue = pod != nullptr && HadTimeToStart(*pod, now);
+    summary.overdue = IsOverdue(cluster, pod, now, enabled);
+    const bool is_new =
+        !summary.latest && !summary.overdue && enabled && now - *enabled <= kArchiveLagMax;
+    if (pod != nullptr && UnreachedSince(*pod, now)) {
+      summary.problem = DescribeUnreached(*pod);
+    } else if (!is_new) {
+      summary.problem = WhySilent(cluster, now);
+    }
     return summary;
   }
   summary.is_reported = true;

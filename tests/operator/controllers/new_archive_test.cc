@@ -10,54 +10,91 @@
 namespace quorate::op::controllers {
 namespace {
 
+using std::chrono::minutes;
+
 class NewArchiveTest : public ::testing::Test {
  protected:
   NewArchiveTest() {
     cluster_.meta.created = now_ - std::chrono::hours(1);
     cluster_.spec.replicas = 3;
     cluster_.spec.archive = api::ArchiveSpec{{"s"}};
+    cluster_.status.conditions.resize(2);
+    Available().type = "Available";
+    Available().status = api::ConditionStatus::kTrue;
+    Available().last_transition = now_ - std::chrono::hours(1);
+    Healthy().type = "BackupHealthy";
   }
 
-  std::string Problem(const kube::Json* pod = nullptr) {
-    const api::Time enabled = reports_.EnabledAt({"default", "a"}, now_);
-    return backup::SummarizeArchive(cluster_, pod, {}, now_, enabled).problem;
+  api::Condition& Available() { return cluster_.status.conditions.front(); }
+  api::Condition& Healthy() { return cluster_.status.conditions.back(); }
+
+  kube::Json NewPod() const {
+    kube::Json pod;
+    pod["metadata"]["creationTimestamp"] = api::FormatTime(now_);
+    return pod;
   }
+
+  // One reconcile; returns the problem that it writes to the status.
+  std::string Problem(const kube::Json& pod = {}) {
+    const api::Time enabled = reports_.EnabledAt({"default", "a"}, now_);
+    status::BackupSummary summary;
+    summary.last.last_successful_name = last_backup_;
+    backup::AddArchive(
+        backup::SummarizeArchive(cluster_, pod.is_null() ? nullptr : &pod, {}, now_, enabled),
+        summary);
+    Healthy().status =
+        summary.problem.empty() ? api::ConditionStatus::kTrue : api::ConditionStatus::kFalse;
+    Healthy().reason = summary.reason;
+    return summary.problem;
+  }
+
+  void RestartOperator() { reports_.Forget({"default", "a"}); }
 
   api::Time now_{std::chrono::hours(490'000)};
   api::EtcdCluster cluster_;
+  std::string last_backup_ = "monday";
   backup::ArchiveReports reports_;
 };
 
 TEST_F(NewArchiveTest, ItHasFiveMinutesFromTheTimeItWasEnabled) {
-  const api::Time enabled = now_;
+  Healthy().status = api::ConditionStatus::kFalse;
+  Healthy().reason = backup::kArchiveBlocked;
   EXPECT_EQ(Problem(), "");
-  now_ += std::chrono::minutes(4);
+  now_ += minutes(4);
   EXPECT_EQ(Problem(), "") << "a second reconcile before the pod exists";
-
-  now_ += std::chrono::minutes(2);
-  kube::Json pod;
-  pod["metadata"]["creationTimestamp"] = api::FormatTime(now_);
-  EXPECT_TRUE(Problem(&pod).contains("not been running since " + api::FormatTime(enabled)))
-      << "a new pod does not extend the time";
-
-  reports_.Forget({"default", "a"});
-  EXPECT_EQ(Problem(), "") << "it was disabled and enabled again";
+  now_ += minutes(2);
+  EXPECT_NE(Problem(), "");
 }
 
-TEST_F(NewArchiveTest, AFailedPodIsAProblemAtOnce) {
-  kube::Json pod;
-  pod["status"]["phase"] = "Failed";
-  EXPECT_NE(Problem(&pod), "");
+TEST_F(NewArchiveTest, PodsThatKeepFailingAreAProblemEvenWithoutABackup) {
+  last_backup_.clear();
+  EXPECT_EQ(Problem(NewPod()), "");
+  now_ += minutes(6);
+  EXPECT_NE(Problem(NewPod()), "");
+  EXPECT_NE(Problem(), "") << "between two pods";
+}
+
+TEST_F(NewArchiveTest, ASlowBootstrapIsNoProblemOfTheArchive) {
+  last_backup_.clear();
+  Available().status = api::ConditionStatus::kFalse;
+  EXPECT_EQ(Problem(), "");
+  now_ += minutes(20);
+  EXPECT_EQ(Problem(), "");
+  Available().status = api::ConditionStatus::kTrue;
+  Available().last_transition = now_;
+  EXPECT_EQ(Problem(NewPod()), "");
 }
 
 TEST_F(NewArchiveTest, ARestartOfTheOperatorHidesNoProblem) {
-  cluster_.status.backup.latest_recoverable_time = now_ - std::chrono::minutes(6);
-  EXPECT_NE(Problem(), "");
+  const kube::Json pending = NewPod();
+  now_ += minutes(6);
+  EXPECT_NE(Problem(pending), "");
+  RestartOperator();
+  EXPECT_NE(Problem(NewPod()), "");
 
-  cluster_.status.backup.latest_recoverable_time.reset();
-  api::Condition& healthy = cluster_.status.conditions.emplace_back();
-  healthy.type = "BackupHealthy";
-  healthy.status = api::ConditionStatus::kFalse;
+  RestartOperator();
+  Healthy().status = api::ConditionStatus::kTrue;
+  cluster_.status.backup.latest_recoverable_time = now_ - minutes(6);
   EXPECT_NE(Problem(), "");
 }
 
