@@ -203,9 +203,11 @@ class Lifecycle {
   }
 
   // Only while all others are healthy, because a cluster tolerates only the loss of a minority.
+  // The status lags behind a fault, so the simulator is asked too.
   void LoseVolume(const std::string& pod) {
     const std::size_t members = stack_.servers->members().size();
     if (!silent_.empty() || members < 3 || !scene_.Settled(members)) return;
+    if (stack_.servers->HasDamagedMember()) return;
     Trace("volume lost: " + pod);
     for (const auto& volume : scene_.Get(resources::kPods, pod)["spec"]["volumes"]) {
       const std::string claim = kube::Text(volume, "/persistentVolumeClaim/claimName");
@@ -270,6 +272,16 @@ TEST(FullStackTest, NoEmptyClusterReplacesOneThatLostAllVolumes) {
   stack.scene.Pass(1200);
   EXPECT_EQ(stack.scene.Violations(), "");
   EXPECT_EQ(stack.scene.Condition("Ready"), "False") << stack.Diagnostics();
+}
+
+// This seed flips a bit on one member, and chooses the loss of another's volume in the same
+// instant.
+TEST(FullStackTest, TheFaultsOfALifetimeLeaveAMajorityItsData) {
+  constexpr std::uint64_t kSeed = 121482338;
+  FullStack stack(2);
+  stack.scene.Apply(kMembers);
+  ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();
+  EXPECT_EQ(Lifecycle(stack, kSeed).Live(), "");
 }
 
 class FullStackLifecycleTest : public testing::TestWithParam<std::uint64_t> {};

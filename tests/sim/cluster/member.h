@@ -140,6 +140,7 @@ class Member final : public server::statemachine::MachineServices,
   void PutBack(const Directory& directory);
   // Its data is not what it left; it may be found to have gone back in time.
   void Suspect() { suspect_ = true; }
+  bool suspect() const { return suspect_; }
   // Whether it is of a version that knows what only our members say to each other, from its next
   // start on.
   void SpeakOurWords(bool ours) { ours_next_ = ours; }

@@ -485,6 +485,13 @@ std::string PodServers::Disturb(std::uint64_t seed) {
   return ToString(fault);
 }
 
+bool PodServers::HasDamagedMember() const {
+  return std::ranges::any_of(members(), [this](const MemberInfo& info) {
+    const Member* member = impl_->cluster.Find(MemberId{info.id});
+    return member != nullptr && member->suspect();
+  });
+}
+
 void PodServers::EndFaults() {
   impl_->CatchUp();
   impl_->cluster.EndFaults();

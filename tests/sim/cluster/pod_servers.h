@@ -51,6 +51,8 @@ class PodServers final : public EtcdServers {
   // Injects one of the simulator's self-healing faults (plan.h) into a member, its machine or the
   // peer network, and returns its description. At most one member per run loses data.
   std::string Disturb(std::uint64_t seed);
+  // Whether a fault has damaged or erased the data of a current member, noticed yet or not.
+  bool HasDamagedMember() const;
   // Stops injecting faults.
   void EndFaults();
 
