@@ -65,7 +65,7 @@ set_property(TEST e2e.no_collisions APPEND PROPERTY DEPENDS e2e.setup_operators)
 # tests/run.sh --slow e2e
 quorate_e2e_test(recovery 620 SLOW)
 quorate_e2e_test(move 600 SLOW OWN_CLUSTER)
-quorate_e2e_test(one_manifest 900 SLOW OWN_CLUSTER)
+quorate_e2e_test(one_manifest 1600 SLOW)  # has its own Kubernetes, but mostly waits, so it takes no turn
 quorate_e2e_test(strict_namespace 600 SLOW OWN_CLUSTER)
 quorate_e2e_test(namespace_admin 420 SLOW OWN_CLUSTER)
 quorate_e2e_test(kubeadm 40 SLOW)
@@ -133,8 +133,10 @@ set_property(TEST e2e.helm_verbs_long APPEND PROPERTY ENVIRONMENT QUORATE_STEPS=
 add_test(NAME e2e_checks.controls COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/controls.sh)
 set_tests_properties(e2e_checks.controls PROPERTIES LABELS conformance COST 40 TIMEOUT 600 ENVIRONMENT "${case_environment}")
 
-add_test(NAME deploy.cpu_weight COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cpu_weight.sh)
-set_tests_properties(deploy.cpu_weight PROPERTIES LABELS unit TIMEOUT 60)
+foreach(script cpu_weight interrupted_down)
+  add_test(NAME deploy.${script} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${script}.sh)
+  set_tests_properties(deploy.${script} PROPERTIES LABELS unit TIMEOUT 60)
+endforeach()
 
 # What is derived from crds/ and the chart is up to date.
 add_test(NAME deploy.manifests_are_in_sync COMMAND ${PROJECT_SOURCE_DIR}/deploy/sync.sh --check)

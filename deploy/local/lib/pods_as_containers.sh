@@ -73,10 +73,10 @@ remove_cluster() {
     network_down
   fi
   unmount_below "$STATE"
-  remove_state
   remove_dead_sockets
   restore_kernel_settings
   folders_down
+  remove_state  # last, so that an interrupted run can be repeated
 }
 
 load_image() {
