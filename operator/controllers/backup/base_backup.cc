@@ -11,6 +11,7 @@
 #include "operator/api/names.h"
 #include "operator/api/truncated_name.h"
 #include "operator/backup_plan/restorable.h"
+#include "operator/backup_plan/run.h"
 #include "operator/backup_plan/scheduled_runs.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/backup_record.h"
@@ -160,6 +161,25 @@ CopyRank CopyRankOf(const EtcdBackup& backup, const api::EtcdCluster& cluster) {
   return model::IsBaseBackup(backup) ? CopyRank::kUncopiedBase : CopyRank::kNone;
 }
 
+// Only the first store's data is verified. If that was damaged later, the copy may be intact.
+bool MayHaveIntactCopy(const EtcdBackup& backup, const api::EtcdCluster& cluster) {
+  const bool was_damaged_later = backup.status.renewal || backup.status.damage_reported_time;
+  return was_damaged_later && CopyRankOf(backup, cluster) == CopyRank::kCopied;
+}
+
+// Whether the archive's second store has no backup to start from, and none is on its way.
+bool CopyNeedsBase(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  const auto& archive = input.cluster.spec.archive;
+  if (!archive || !Exists(input, archive->copy_store_ref)) return false;
+  return std::ranges::none_of(current, [&](const EtcdBackup& backup) {
+    if (backup.spec.copy_store_ref != archive->copy_store_ref) return false;
+    const auto& completed = backup.status.completion_time;
+    if (!completed) return true;
+    if (model::IsBaseBackup(backup) && input.now - *completed < kArchiveProblemPause) return true;
+    return MayBeRestored(backup) && (IsCopied(backup) || !backup_plan::IsCopyFinished(backup));
+  });
+}
+
 // The archive keeps every change since the newest backup before the window. If no schedule keeps a
 // backup for as long as the window, only a new base backup can take over from that one.
 bool HoldsExpiredChanges(const BaseBackupInput& input, const std::vector<EtcdBackup>& in_store) {
@@ -251,7 +271,7 @@ std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
                                *at->status.completion_time <= window_start;
     const bool is_displaced =
         !starts_window && std::count_if(begin, at, is_good_base) >= kBaseBackupsMax;
-    const bool superseded = MayBeRestored(*at)
+    const bool superseded = MayBeRestored(*at) || MayHaveIntactCopy(*at, input.cluster)
                                 ? is_displaced || std::any_of(begin, at, covers_window)
                                 : std::any_of(begin, at, model::IsBaseBackup);
     if (superseded) expired.push_back(*at);
@@ -278,7 +298,9 @@ BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
   }
   const auto newest = std::ranges::find_if(current, MayBeRestored);
   if (newest == current.end()) return decision;
-  const bool is_outdated = HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
+  decision.is_for_copy = CopyNeedsBase(input, current);
+  const bool is_outdated =
+      decision.is_for_copy || HasStoreChanged(input, *newest) || HasArchiveFailed(input, current);
   decision.is_renewal = !is_outdated && NeedsRenewal(input, current);
   const bool is_for_accounts = !is_outdated && !decision.is_renewal;
   if (is_for_accounts && !HaveAccountsChanged(input, *newest)) return decision;

@@ -34,14 +34,15 @@ struct BaseBackupInput {
   std::optional<api::Time> archive_lacked_base;
   api::Time now;
   std::vector<api::EtcdBackupSchedule> schedules{};  // those that select it
-  std::vector<api::EtcdBackupStore> stores{};        // those that the backups and schedules name
+  std::vector<api::EtcdBackupStore> stores{};        // those that the archive or the above name
 };
 
 struct BaseBackupDecision {
   std::optional<api::EtcdBackup> create;
   std::vector<api::EtcdBackup> expired;  // to be deleted, unless an unfinished restore needs them
   bool can_wait = false;  // `create` replaces an outdated backup, perhaps for many clusters at once
-  bool is_renewal = false;  // `create` only lets old changes of the archive expire
+  bool is_renewal = false;   // `create` only lets old changes of the archive expire
+  bool is_for_copy = false;  // the archive's second store has no backup
 };
 
 BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input);

@@ -87,6 +87,7 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
     };
     const auto& bootstrap = cluster->spec.bootstrap;
     return (bootstrap && bootstrap->restore && bootstrap->restore->store_ref == named) ||
+           (cluster->spec.archive && cluster->spec.archive->copy_store_ref == named) ||
            std::ranges::any_of(input.backups, names_it) ||
            std::ranges::any_of(input.schedules, names_it);
   };
@@ -136,9 +137,11 @@ Result<std::string> BaseBackupController::Create(const Json& cluster,
                            refusal);
     return refusal;
   }
+  const api::LocalRef& store =
+      decision.is_for_copy ? backup.spec.copy_store_ref.value() : backup.spec.store_ref;
   const std::string why = decision.is_renewal
                               ? "the archive has changes that are older than spec.archive.keepFor"
-                              : "EtcdBackupStore " + backup.spec.store_ref.name +
+                              : "EtcdBackupStore " + store.name +
                                     " has no backup from which the current data can be restored";
   context_.events.Record(cluster, runtime::EventType::kNormal, "BaseBackup", "Backup",
                          "created EtcdBackup " + backup.meta.name + ", because " + why);

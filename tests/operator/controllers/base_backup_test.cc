@@ -89,6 +89,9 @@ class RenewalTest : public BaseBackupTest {
     ASSERT_TRUE(Reconcile());
     End(phase);
   }
+  void FailVerificationOfLast() {
+    input_.backups.back().status.verification.emplace().phase = api::VerificationPhase::kFailed;
+  }
   // Runs a daily schedule without copies for a year. Returns the most days of changes that the
   // archive had to keep; in the second store, if it has one.
   int RunYear(int daily) {
@@ -181,6 +184,63 @@ TEST_F(RenewalTest, UncopiedOnesDoNotDisplaceTheOnlyCopiedOne) {
   Reconcile();
   EXPECT_EQ(Bases(), 6);
   EXPECT_EQ(input_.backups.front(), copied);
+}
+
+TEST_F(RenewalTest, DamageInTheFirstStoreDoesNotCostTheSecondItsWindow) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  TakeBase();
+  CopyLast();
+  PassDays(20);
+  input_.backups.back().status.damage_reported_time = input_.now;
+  FailVerificationOfLast();
+  input_.archive_lacked_base = input_.now;
+  TakeBase();
+  CopyLast();
+  PassDays(29);
+  Reconcile();
+  EXPECT_EQ(Bases(), 2);
+  PassDays(1);
+  Reconcile();
+  EXPECT_EQ(Bases(), 1);
+}
+
+TEST_F(RenewalTest, CopiedOnesThatWereNeverIntactDoNotPileUp) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  for (int attempt = 0; attempt < 8; ++attempt, Pass(10)) {
+    TakeBase();
+    CopyLast();
+    FailVerificationOfLast();
+  }
+  EXPECT_EQ(Bases(), 2);
+}
+
+TEST_F(RenewalTest, ASecondStoreWithoutABackupGetsOne) {
+  BackUpByHand("monday");
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  EXPECT_FALSE(Reconcile()) << "the store does not exist";
+  input_.stores.emplace_back().meta.name = "far";
+  TakeBase(api::BackupPhase::kFailed);
+  Pass(23 * 60);
+  EXPECT_FALSE(Reconcile());
+  Pass(60);
+  TakeBase();
+  EXPECT_EQ(input_.backups.back().spec.copy_store_ref, api::LocalRef{"far"});
+  PassDays(2);
+  EXPECT_FALSE(Reconcile()) << "the second store is unreachable, and the copy is being retried";
+  CopyLast();
+  EXPECT_FALSE(Reconcile());
+}
+
+TEST_F(RenewalTest, AScheduleWithCopiesNeedsNone) {
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  input_.stores.emplace_back().meta.name = "far";
+  for (int day = 0; day < 100; ++day, PassDays(1)) {
+    BackUpByHand("day-" + std::to_string(day));
+    input_.backups.back().spec.copy_store_ref = api::LocalRef{"far"};
+    ASSERT_FALSE(Reconcile()) << day;
+    CopyLast();
+    if (input_.backups.size() > 35) input_.backups.erase(input_.backups.begin());
+  }
 }
 
 TEST_F(RenewalTest, OneThatFailsIsRepeatedAfterADay) {
