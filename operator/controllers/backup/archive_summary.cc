@@ -148,7 +148,7 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
   if (FirstBase(backups, cluster, report, is_copied) != nullptr) return {};
   summary.copied.reset();
   return "there is no base backup in " + name +
-         " for the copy of the archive; take one with the same copyStoreRef";
+         " for the copy of the archive; the operator takes one, at most once a day";
 }
 
 // After a restore or a recovery, the archiver needs some time to reach the new members, and the new
@@ -158,18 +158,23 @@ bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
   return branched && *branched <= now + kClockAheadMax && now - *branched <= kArchiveLagMax;
 }
 
+bool HasBeenAvailableSince(const api::EtcdCluster& cluster, api::Time since) {
+  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
+  return available != nullptr && available->status == api::ConditionStatus::kTrue &&
+         available->last_transition < since;
+}
+
 // Whether the archiver has reached the new timeline, and has been failing on it for too long.
 bool FailsOnNewTimeline(const Json& report, const api::EtcdCluster& cluster, api::Time now) {
   const api::Duration interval = cluster.spec.archive->interval;
-  const auto since = now - interval - kArchiveKnownLagMax;
+  const api::Time since =
+      now - std::chrono::floor<std::chrono::seconds>(interval) - kArchiveKnownLagMax;
   if (kube::Text(report, contract::Pointer(contract::kProblemField)).empty()) return false;
   if (model::BranchTimeOf(cluster) >= since) return false;
   if (FollowsCurrentTimeline(report, cluster) && ReportsLag(report, interval)) return true;
   // An archiver that has never reached its store knows neither a timeline nor a lag.
-  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
   return kube::Text(report, contract::Pointer(contract::kCompleteUntilField)).empty() &&
-         available != nullptr && available->status == api::ConditionStatus::kTrue &&
-         available->last_transition < since;
+         HasBeenAvailableSince(cluster, since);
 }
 
 bool HadTimeToStart(const Json& pod, api::Time now) {
@@ -177,28 +182,42 @@ bool HadTimeToStart(const Json& pod, api::Time now) {
   return created && now - *created > kArchiveLagMax;
 }
 
+// A new pod or a new operator gets time to start, but does not clear a problem that way.
+bool HasKnownProblem(const api::EtcdCluster& cluster) {
+  const api::Condition* healthy = status::FindCondition(cluster.status.conditions, "BackupHealthy");
+  return healthy != nullptr && healthy->status == api::ConditionStatus::kFalse &&
+         healthy->reason != kArchiveBlocked;
+}
+
 // Whether an archiver without a report has had enough time to start. A pod that fails is
-// re-created, so its age is not enough. A restart of the operator resets `enabled`, so a problem
-// that is in the status stays.
+// re-created, so its age is not enough.
 bool IsOverdue(const api::EtcdCluster& cluster, const Json* pod, api::Time now,
                std::optional<api::Time> enabled) {
-  const api::Condition* healthy = status::FindCondition(cluster.status.conditions, "BackupHealthy");
-  if (healthy != nullptr && healthy->status == api::ConditionStatus::kFalse &&
-      healthy->reason != kArchiveBlocked)
-    return true;
+  if (HasKnownProblem(cluster)) return true;
   if (pod == nullptr) return false;
   if (HadTimeToStart(*pod, now)) return true;
-  const api::Condition* available = status::FindCondition(cluster.status.conditions, "Available");
   const api::Time since = now - kArchiveLagMax;
-  return enabled && *enabled < since && available != nullptr &&
-         available->status == api::ConditionStatus::kTrue && available->last_transition < since;
+  return enabled && *enabled < since && HasBeenAvailableSince(cluster, since);
+}
+
+// The time as of which a report is judged. Until a new operator has polled the pod, it has only the
+// report in the pod's annotations, whose age is no sign of a problem.
+api::Time TimeToJudgeAt(const api::EtcdCluster& cluster, std::optional<api::Time> asked,
+                        api::Time now, std::optional<api::Time> enabled) {
+  if (!asked || !enabled || HasKnownProblem(cluster)) return now;
+  const bool awaits_poll = *asked < *enabled && now - *enabled <= kCurrentLagMax &&
+                           now - *asked <= kWrittenMaxAge + kCurrentLagMax;
+  return awaits_poll ? *asked : now;
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.
 std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
   const auto& latest = cluster.status.backup.latest_recoverable_time;
   const auto since = std::max(latest ? latest : cluster.meta.created, model::BranchTimeOf(cluster));
-  if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
+  // KeepRecentStatus() lets the end of a current archive lag in the status.
+  const auto allowed =
+      cluster.status.backup.archive_current ? kWrittenMaxAge + kArchiveLagMax : kArchiveLagMax;
+  if (cluster.spec.replicas == 0 || !since || now - *since <= allowed) return {};
   return "the archiver has not been running since " + api::FormatTime(*since) +
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
 }
@@ -252,7 +271,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   summary.revision = kube::Number(report, contract::Pointer(contract::kRevisionField));
   summary.latest =
       api::ParseTime(kube::Text(report, contract::Pointer(contract::kCompleteUntilField)));
-  summary.overdue = !summary.latest && HadTimeToStart(*pod, now);
+  summary.overdue = HasKnownProblem(cluster) || (!summary.latest && HadTimeToStart(*pod, now));
   // The archiver's clock was ahead. Until real time has caught up, the archive's timestamps do not
   // show whether it lags. It does not if it has the newest revision or reports no problem.
   if (summary.latest && *summary.latest > now + kClockAheadMax) {
@@ -269,9 +288,10 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
       needs != nullptr && needs->is_boolean() ? !needs->get<bool>() : base != nullptr;
   summary.needs_base_backup =
       !has_base && summary.latest && FollowsCurrentTimeline(report, cluster);
-  summary.problem = ArchiveProblemOf(summary, report, has_base, now, cluster);
   const auto asked = api::ParseTime(kube::Annotation(*pod, kAnnotationArchiveAsked));
-  if (!summary.problem.empty() && asked && now - *asked > kArchiveLagMax &&
+  const api::Time judged = TimeToJudgeAt(cluster, asked, now, enabled);
+  summary.problem = ArchiveProblemOf(summary, report, has_base, judged, cluster);
+  if (!summary.problem.empty() && asked && judged - *asked > kArchiveLagMax &&
       kube::Text(*pod, "/status/phase") == "Running")
     summary.problem = DescribeUnreached(*pod);
   const std::string wrong_copy = SummarizeCopy(cluster, *pod, report, backups, now, summary);
@@ -285,7 +305,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.latest.reset();
   }
   if (!kube::Text(report, contract::Pointer(contract::kProblemField)).empty()) return summary;
-  summary.starting = !HadTimeToStart(*pod, now) &&
+  summary.starting = !HasKnownProblem(cluster) && !HadTimeToStart(*pod, now) &&
                      now - before.first_recoverable_time.value_or(now) <= kArchiveLagMax;
   const api::Duration interval = cluster.spec.archive->interval;
   summary.current = has_base && summary.latest &&

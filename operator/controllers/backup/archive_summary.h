@@ -29,7 +29,7 @@ struct ArchiveSummary {
   std::optional<api::Time> copied;
   std::string problem;    // a sentence; empty if the archive is healthy
   bool ahead = false;     // the times of the archive are in the future, because a clock was wrong
-  bool overdue = false;   // the pod has had enough time to start, but has not stored anything
+  bool overdue = false;   // it has had enough time to start, so a problem counts without a backup
   bool starting = false;  // it is new, and has met no error while it gets its first base backup
   bool current = false;   // it keeps up with the cluster
   std::string blocker;    // ArchiveReports::BlockerOf(); SummarizeArchive() leaves it empty

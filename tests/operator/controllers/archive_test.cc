@@ -563,8 +563,8 @@ TEST_F(ArchiveCopyTest, TheStatusSaysHowFarTheCopyIs) {
   EXPECT_TRUE(written.copied.has_value());
   EXPECT_EQ(Summary({Full(20)}).copied, std::nullopt);
   EXPECT_EQ(Summary({Full(20)}).problem,
-            "there is no base backup in EtcdBackupStore far for the copy of the archive; take one "
-            "with the same copyStoreRef");
+            "there is no base backup in EtcdBackupStore far for the copy of the archive; the "
+            "operator takes one, at most once a day");
   AnswerOfCopy(minutes(1), "no route");
   EXPECT_EQ(Summary({Copied(20)}).problem, "") << "it is not late yet";
   AnswerOfCopy(minutes(20), "refused");

@@ -1,9 +1,10 @@
-// The problem of an archive that is added to a cluster that has run for long.
+// The problem of an archive while its pod or the operator is new.
 #include <gtest/gtest.h>
 
 #include <chrono>
 #include <string>
 
+#include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_reports.h"
 #include "operator/controllers/backup/archive_summary.h"
 
@@ -31,6 +32,17 @@ class NewArchiveTest : public ::testing::Test {
   kube::Json NewPod() const {
     kube::Json pod;
     pod["metadata"]["creationTimestamp"] = api::FormatTime(now_);
+    return pod;
+  }
+
+  // A new pod whose archive was complete when it was polled just now.
+  kube::Json ReportingPod(bool needs_base) const {
+    const kube::Json report{{"completeUntil", api::FormatTime(now_)},
+                            {"needsBaseBackup", needs_base}};
+    kube::Json pod = NewPod();
+    pod["status"]["phase"] = "Running";
+    pod["metadata"]["annotations"] = {{backup::kAnnotationArchive, report.dump()},
+                                      {backup::kAnnotationArchiveAsked, api::FormatTime(now_)}};
     return pod;
   }
 
@@ -72,6 +84,35 @@ TEST_F(NewArchiveTest, PodsThatKeepFailingAreAProblemEvenWithoutABackup) {
   now_ += minutes(6);
   EXPECT_NE(Problem(NewPod()), "");
   EXPECT_NE(Problem(), "") << "between two pods";
+}
+
+TEST_F(NewArchiveTest, PodsThatFailAfterTheirFirstReportDoNotClearTheProblem) {
+  last_backup_.clear();
+  EXPECT_EQ(Problem(ReportingPod(/*needs_base=*/true)), "");
+  now_ += minutes(6);
+  EXPECT_NE(Problem(NewPod()), "");
+  EXPECT_NE(Problem(ReportingPod(/*needs_base=*/true)), "");
+  EXPECT_EQ(Problem(ReportingPod(/*needs_base=*/false)), "");
+}
+
+// The status has the end of a current archive only to within ten minutes.
+TEST_F(NewArchiveTest, TheDailyReplacementOfThePodIsNoProblem) {
+  cluster_.status.backup.archive_current = true;
+  cluster_.status.backup.latest_recoverable_time = now_ - minutes(9);
+  EXPECT_EQ(Problem(), "");
+  now_ += minutes(7);
+  EXPECT_NE(Problem(), "");
+}
+
+// The report on the pod is written only every ten minutes.
+TEST_F(NewArchiveTest, ANewOperatorHasTimeToPollThePod) {
+  const kube::Json pod = ReportingPod(/*needs_base=*/false);
+  now_ += minutes(7);
+  EXPECT_EQ(Problem(pod), "");
+  now_ += minutes(3);
+  EXPECT_NE(Problem(pod), "");
+  RestartOperator();
+  EXPECT_NE(Problem(pod), "");
 }
 
 TEST_F(NewArchiveTest, ASlowBootstrapIsNoProblemOfTheArchive) {
