@@ -176,6 +176,7 @@ bool CopyNeedsBase(const BaseBackupInput& input, const std::vector<EtcdBackup>& 
     const auto& completed = backup.status.completion_time;
     if (!completed) return true;
     if (model::IsBaseBackup(backup) && input.now - *completed < kArchiveProblemPause) return true;
+    if (backup.status.revision + 1 < input.archive_first_revision) return false;
     return MayBeRestored(backup) && (IsCopied(backup) || !backup_plan::IsCopyFinished(backup));
   });
 }

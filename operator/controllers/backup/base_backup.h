@@ -18,6 +18,7 @@
 // Thread: pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <vector>
 
@@ -35,6 +36,7 @@ struct BaseBackupInput {
   api::Time now;
   std::vector<api::EtcdBackupSchedule> schedules{};  // those that select it
   std::vector<api::EtcdBackupStore> stores{};        // those that the archive or the above name
+  std::int64_t archive_first_revision = 0;  // it has no gap from here on; 0 if that is not known
 };
 
 struct BaseBackupDecision {

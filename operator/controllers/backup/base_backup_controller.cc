@@ -4,6 +4,8 @@
 #include <chrono>
 #include <string>
 
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
@@ -93,7 +95,7 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   };
   input.stores = TRY(ListObjects<api::EtcdBackupStore>(
       context_.cached, resources::kEtcdBackupStores, ref.ns, is_used));
-  input.archive_lacked_base = TRY(ReadArchiverReport(input));
+  TRY(ReadArchiverReport(input));
   const BaseBackupDecision decision = DecideBaseBackups(input);
   const bool may_start = !decision.can_wait || TRY(HasRoomForBaseBackup(context_.cached, ref.ns));
   std::string refusal;
@@ -103,10 +105,9 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   return Requeue{kBaseBackupPollInterval};
 }
 
-Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
-    const BaseBackupInput& input) {
+Status BaseBackupController::ReadArchiverReport(BaseBackupInput& input) {
   const api::EtcdCluster& cluster = input.cluster;
-  if (!cluster.spec.archive) return std::optional<api::Time>();
+  if (!cluster.spec.archive) return {};
   // A list is served from the cache alone, whereas a Get of an uncached pod makes a request.
   for (const kube::ObjectPtr& cached :
        TRY(context_.cached.List(resources::kPods, cluster.meta.namespace_name,
@@ -114,13 +115,17 @@ Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
     if (kube::ControllerUid(*cached) != cluster.meta.uid) continue;
     Json pod = *cached;
     archives_.ApplyNewest(pod);
+    input.archive_first_revision =
+        kube::Number(ParseJson(kube::Annotation(pod, kAnnotationArchive)),
+                     backup_contract::Pointer(backup_contract::kFirstRevisionField));
     // Without a report, only a backup that is taken while the archiver runs is sure to be a base.
-    if (const auto since = UnreachedSince(pod, input.now)) return since;
-    if (SummarizeArchive(cluster, &pod, input.backups, input.now).needs_base_backup) {
-      return api::ParseTime(kube::Annotation(pod, kAnnotationArchiveAsked));
+    if (const auto since = UnreachedSince(pod, input.now)) {
+      input.archive_lacked_base = since;
+    } else if (SummarizeArchive(cluster, &pod, input.backups, input.now).needs_base_backup) {
+      input.archive_lacked_base = api::ParseTime(kube::Annotation(pod, kAnnotationArchiveAsked));
     }
   }
-  return std::optional<api::Time>();
+  return {};
 }
 
 Result<std::string> BaseBackupController::Create(const Json& cluster,

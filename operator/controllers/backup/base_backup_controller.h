@@ -22,8 +22,8 @@ class BaseBackupController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
-  // The value for input.archive_lacked_base.
-  Result<std::optional<api::Time>> ReadArchiverReport(const BaseBackupInput& input);
+  // Sets input.archive_lacked_base and input.archive_first_revision.
+  Status ReadArchiverReport(BaseBackupInput& input);
   // Returns why the API server has refused the backup; "": it has not.
   Result<std::string> Create(const kube::Json& cluster, const BaseBackupDecision& decision);
   Status Delete(const std::vector<api::EtcdBackup>& expired);

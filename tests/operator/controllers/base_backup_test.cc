@@ -228,7 +228,11 @@ TEST_F(RenewalTest, ASecondStoreWithoutABackupGetsOne) {
   PassDays(2);
   EXPECT_FALSE(Reconcile()) << "the second store is unreachable, and the copy is being retried";
   CopyLast();
+  input_.backups.back().status.revision = 10;
+  input_.archive_first_revision = 11;
   EXPECT_FALSE(Reconcile());
+  input_.archive_first_revision = 12;
+  EXPECT_TRUE(Reconcile()) << "the archive does not continue that backup";
 }
 
 TEST_F(RenewalTest, AScheduleWithCopiesNeedsNone) {
