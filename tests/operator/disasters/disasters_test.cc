@@ -322,6 +322,7 @@ TEST(DisastersTest, TheFirstChoiceGivesTheNewestStateOrSaysWhyNot) {
 TEST(DisastersTest, SeedsThatHaveFoundFaults) {
   const std::map<std::uint64_t, const char*> seeds = {
       {283224894, "the source of a rebuild had a slower clock than its own source"},
+      {448123371, "the newest state is restored after a recovery has diverged from the store"},
       {720065, "the cache of the EtcdCluster is behind while its closing is stored"},
       {720089, "a side of a fork has no backup of its own"},
       {730437, "all volumes are lost just after a learner was added"},

@@ -184,10 +184,17 @@ void Drill::CheckFailedRestore(const Json& restore) {
   if (!failed_restores_.insert(kube::Uid(restore)).second) return;
   const std::string message = kube::Name(restore) + ": " + kube::Text(restore, "/status/message");
   const bool lacks_volumes = kube::Flag(restore, "/spec/undo") && !can_undo_;
-  // Beside a rehearsal with writes of its own, neither "newest" nor a time names one state.
-  const bool is_ambiguous =
-      has_rehearsal_written_ && kube::Text(restore, "/spec/source/timeline").empty() &&
-      !kube::Flag(restore, "/spec/undo") && message.find("several clusters") != std::string::npos;
+  // A choice that was made without the store may have left a copy with other writes there.
+  const bool has_diverged =
+      has_unseen_copy_ && std::ranges::any_of(OfferedCopies(), [&](const Json& choice) {
+        const auto state = StateOf(choice);
+        return state && !model_.Includes(last_write_, *state);
+      });
+  // Beside such a copy, or a rehearsal with writes, neither "newest" nor a time names one state.
+  const bool is_ambiguous = (has_diverged || has_rehearsal_written_) &&
+                            kube::Text(restore, "/spec/source/timeline").empty() &&
+                            !kube::Flag(restore, "/spec/undo") &&
+                            message.find("several clusters") != std::string::npos;
   if (!HasExcuseToFail() && !lacks_volumes && !is_ambiguous) return Fail("EtcdRestore " + message);
   Log(message);
   Count("a restore has failed, as it had to");
