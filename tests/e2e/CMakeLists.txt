@@ -65,7 +65,7 @@ set_property(TEST e2e.no_collisions APPEND PROPERTY DEPENDS e2e.setup_operators)
 # tests/run.sh --slow e2e
 quorate_e2e_test(recovery 620 SLOW)
 quorate_e2e_test(move 600 SLOW OWN_CLUSTER)
-quorate_e2e_test(one_manifest 1600 SLOW)  # has its own Kubernetes, but mostly waits, so it takes no turn
+quorate_e2e_test(one_manifest 1600 SLOW OWN_CLUSTER)
 quorate_e2e_test(strict_namespace 600 SLOW OWN_CLUSTER)
 quorate_e2e_test(namespace_admin 420 SLOW OWN_CLUSTER)
 quorate_e2e_test(kubeadm 40 SLOW)
