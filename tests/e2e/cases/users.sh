@@ -46,9 +46,14 @@ refuses "reading all keys" 'permission denied' as orders get --prefix ''
 refuses "the list of users" 'permission denied' as orders user list
 
 tell "--- the role's permission is replaced with etcdctl"
-as_root role revoke-permission orders /orders/ --prefix >/dev/null
-as_root role grant-permission orders readwrite /other >/dev/null
-refuses "a key of the application" 'permission denied' as orders put /orders/2 new
+# The operator reverts this at any moment, which may be before the write.
+is_refused_after_replacement() {
+  local answer
+  as_root role revoke-permission orders /orders/ --prefix >/dev/null &&
+    as_root role grant-permission orders readwrite /other >/dev/null &&
+    ! answer=$(as orders put /orders/2 new 2>&1) && [[ $answer == *'permission denied'* ]]
+}
+wait_for "a key of the application is refused" 60 is_refused_after_replacement
 
 tell "--- meanwhile, passwords change: a generated one that is too old, and one in a Secret of your own"
 old_password=$(secret orders-connection password)
