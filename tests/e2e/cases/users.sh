@@ -46,7 +46,7 @@ refuses "reading all keys" 'permission denied' as orders get --prefix ''
 refuses "the list of users" 'permission denied' as orders user list
 
 tell "--- the role's permission is replaced with etcdctl"
-# The operator reverts this at any moment, which may be before the write.
+# The operator reconciles the role periodically, and may revert this before the write.
 is_refused_after_replacement() {
   local answer
   as_root role revoke-permission orders /orders/ --prefix >/dev/null &&
